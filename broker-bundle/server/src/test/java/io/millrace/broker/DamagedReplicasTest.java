@@ -18,11 +18,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -261,6 +267,34 @@ class DamagedReplicasTest {
             cluster.start(2);
             cluster.awaitInSync("table");
             assertThat(content(cluster, 2, "table")).doesNotContain("private").contains("other");
+        }
+    }
+
+    @Test
+    void aNewReplicaStopsAtAMissingSegmentUntilItIsPutBack() throws Exception {
+        try (RestartableCluster cluster = new RestartableCluster(directory, 2, Map.of())) {
+            cluster.create("orders", List.of(2), SMALL_SEGMENTS);
+            List<String> values = cluster.write("orders", "r", 10, QUARTER_SEGMENT);
+            cluster.stop(2);
+            Path segment = cluster.segments(2, "orders").get(1);
+            Path copy = Files.move(segment, directory.resolve("segment"));
+            cluster.start(2);
+            try (Admin admin = cluster.admin()) {
+                admin.alterPartitionReassignments(Map.of(
+                                new TopicPartition("orders", 0), Optional.of(new NewPartitionReassignment(List.of(1)))))
+                        .all()
+                        .get();
+            }
+            await(() -> Files.exists(cluster.log(1, "orders"))
+                    && content(cluster, 1, "orders").contains("r3 "));
+
+            cluster.stop(2);
+            assertThat(content(cluster, 1, "orders")).doesNotContain("r8 ");
+            Files.move(copy, segment);
+            cluster.start(2);
+            cluster.awaitPartition(
+                    "orders", partition -> ids(partition.replicas()).equals(List.of(1)));
+            cluster.assertValues("orders", values);
         }
     }
 

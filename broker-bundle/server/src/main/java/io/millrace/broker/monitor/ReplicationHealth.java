@@ -79,7 +79,7 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
                         "damaged on this node",
                         damaged,
                         "records are missing or corrupt; they are copied again as soon"
-                                + " as another replica is in sync; without another replica, restore a backup or delete them")
+                                + " as another replica is in sync; a new replica cannot copy past them; without another replica, restore a backup or delete them")
                 .stream()
                 .toList();
     }

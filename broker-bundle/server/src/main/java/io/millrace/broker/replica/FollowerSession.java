@@ -113,11 +113,24 @@ final class FollowerSession {
         if (offset < log.startOffset() || offset >= end) {
             return MemoryRecords.EMPTY;
         }
+        OptionalLong lost = log.replica().lostSegmentFrom(offset);
+        if (lost.isPresent()) {
+            return recordsBeforeGap(log, offset, maxBytes, lost.getAsLong());
+        }
         // Other logs are spared the extra read until a follower rejects one: they may have been compacted once.
         boolean mayHavePlaceholders = log.config().compacted() || Objects.equals(sentFrom.get(partition), offset);
         return mayHavePlaceholders
                 ? ReplicaReads.skippingPlaceholders(log, offset, maxBytes, end)
                 : log.read(offset, maxBytes, end, true);
+    }
+
+    /** A follower would take the gap for compaction, and then pass for an intact replica. */
+    private static Records recordsBeforeGap(PartitionLog log, long offset, int maxBytes, long gap) {
+        Records records = offset < gap ? log.read(offset, maxBytes, gap, true) : MemoryRecords.EMPTY;
+        if (records.sizeInBytes() == 0) {
+            throw new KafkaException("its segment from offset " + gap + " is missing or short");
+        }
+        return records;
     }
 
     /**

@@ -93,6 +93,7 @@ final class CleanedFile implements CleanedSegment {
         ended = true;
         file.close();
         log.deleteLater(() -> delete(log, old));
+        log.replica().renewManifest();
     }
 
     private void writeIndexes() throws IOException {

@@ -275,7 +275,7 @@ final class LogFiles {
         locks.appending().lock();
         try {
             Retention retention = new Retention(limits, segments.bytes(), Math.max(before, offsets.start()), offsets.settled(), now);
-            for (Segment segment = segments.first(); retention.takes(segment, segments.count() == 1); segment = segments.first()) {
+            for (Segment segment = segments.first(); isExpired(segment, retention); segment = segments.first()) {
                 if (gone.isEmpty()) {
                     manifest.invalidate();
                 }
@@ -303,6 +303,12 @@ final class LogFiles {
             locks.appending().unlock();
             locks.renaming().unlock();
         }
+    }
+
+    private boolean isExpired(Segment first, Retention retention) {
+        Segment next = segments.after(first);
+        boolean lacksRecords = next != null && manifest.lostFrom(first.baseOffset()).orElse(Long.MAX_VALUE) < next.baseOffset();
+        return lacksRecords ? retention.takesIncomplete(first, next) : retention.takes(first, next == null);
     }
 
     /** The segment's records live on in the remote tier, so its producers and leader epochs still count. */

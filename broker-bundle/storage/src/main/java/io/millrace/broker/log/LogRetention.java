@@ -54,6 +54,9 @@ final class LogRetention {
             deleteLater(log, gone);
             log.producers().expire();
         }
+        if (!gone.isEmpty()) {
+            log.replica().renewManifest();
+        }
     }
 
     private static void deleteLater(SegmentedLog log, List<Segment> gone) {

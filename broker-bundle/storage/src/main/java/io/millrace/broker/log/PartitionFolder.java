@@ -26,6 +26,7 @@ record PartitionFolder(Path path) {
     private static final String START_OFFSET = "log-start-offset";
     private static final String EPOCHS = "leader-epoch-checkpoint";
     private static final String GAPS = "offset-gaps";
+    private static final String COMPACTED = "compacted";
     private static final String LOG = ".log";
     private static final List<String> INDEXES = List.of(".index", ".timeindex", TransactionIndexCount.SUFFIX, ".txnindex", RollMarker.SUFFIX);
     private static final String SNAPSHOT = ".snapshot";
@@ -92,6 +93,18 @@ record PartitionFolder(Path path) {
     /** Durable on return. */
     void noteGaps() throws IOException {
         DurableFile.replace(path.resolve(GAPS), "");
+    }
+
+    /** Whether a cleaner has removed records from this log or from the one that it copied, whatever its cleanup policy is now. */
+    boolean wasCompacted() {
+        return Files.exists(path.resolve(COMPACTED));
+    }
+
+    /** Durable on return. */
+    void noteCompaction() throws IOException {
+        if (!wasCompacted()) {
+            DurableFile.replace(path.resolve(COMPACTED), "");
+        }
     }
 
     Path leaderEpochs() {

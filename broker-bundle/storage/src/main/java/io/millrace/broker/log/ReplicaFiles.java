@@ -106,6 +106,19 @@ final class ReplicaFiles implements ReplicaStorage {
         }
     }
 
+    /** After segments were replaced or deleted. Until the manifest is written, a start would not notice a lost segment. */
+    void renewManifest() {
+        try {
+            storeManifest();
+        } catch (IOException e) {
+            LOG.debug(
+                    "{}: cannot write {}, will retry at the next checkpoint: {}",
+                    log.topicPartition(),
+                    SegmentManifest.NAME,
+                    e.toString());
+        }
+    }
+
     @Override
     public void retainTombstones(boolean retain) {
         retainsTombstones = retain;
@@ -117,8 +130,18 @@ final class ReplicaFiles implements ReplicaStorage {
 
     @Override
     public boolean mayHaveBeenCompacted() {
-        return log.config().compacted()
-                && (log.segments() > 1 || log.files().folder().hasGaps());
+        PartitionFolder directory = log.files().folder();
+        return directory.wasCompacted() || (log.config().compacted() && (log.segments() > 1 || directory.hasGaps()));
+    }
+
+    @Override
+    public boolean isOrWasCompacted() {
+        return log.config().compacted() || log.files().folder().wasCompacted();
+    }
+
+    @Override
+    public OptionalLong lostSegmentFrom(long offset) {
+        return manifest.lostFrom(offset);
     }
 
     @Override

@@ -29,6 +29,14 @@ final class Retention {
         return takes(segment.endOffset(), segment.bytes(), segment.newestTime(), active);
     }
 
+    /**
+     * For a segment that is short, or followed by a missing one. The lost records must have expired too: the log start offset would pass them, and
+     * intact replicas would then delete them.
+     */
+    boolean takesIncomplete(Segment segment, Segment next) {
+        return takes(next.baseOffset(), segment.bytes(), Math.max(segment.newestTime(), next.newestTime()), false);
+    }
+
     boolean takes(long endOffset, int segmentBytes, long newestTime, boolean active) {
         // Cleaning may have left nothing of one that is not active: that one goes as others do.
         if (endOffset > readable || active && segmentBytes == 0) {

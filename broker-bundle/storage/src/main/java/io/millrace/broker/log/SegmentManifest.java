@@ -32,7 +32,8 @@ final class SegmentManifest {
     /** The sizes that damaged segments should have, by base offset. */
     private final TreeMap<Long, Long> lost = new TreeMap<>();
 
-    private volatile long firstLost = NONE;
+    /** The keys of {@link #lost}, for readers without the lock. */
+    private volatile List<Long> lostBases = List.of();
     /** The file lists the segments before this offset; {@link #NONE} if it has to be written. */
     private volatile long listedUntil = NONE;
 
@@ -97,8 +98,19 @@ final class SegmentManifest {
 
     /** The base offset of the first segment that is missing or short. Needs no lock. */
     OptionalLong firstLost() {
-        long first = firstLost;
-        return first == NONE ? OptionalLong.empty() : OptionalLong.of(first);
+        List<Long> bases = lostBases;
+        return bases.isEmpty() ? OptionalLong.empty() : OptionalLong.of(bases.getFirst());
+    }
+
+    /** As {@link #firstLost}, of the segments that may have had records at or after the offset. Needs no lock. */
+    OptionalLong lostFrom(long offset) {
+        for (long base : lostBases) {
+            Segment holding = segments.holding(offset);
+            if (holding == null || base >= holding.baseOffset()) {
+                return OptionalLong.of(base);
+            }
+        }
+        return OptionalLong.empty();
     }
 
     /** Segments are about to change. Durable on return, and needs no space unless segments are lost. */
@@ -164,7 +176,7 @@ final class SegmentManifest {
     }
 
     private void changed() {
-        firstLost = lost.isEmpty() ? NONE : lost.firstKey();
+        lostBases = List.copyOf(lost.keySet());
     }
 
     private Path file() {

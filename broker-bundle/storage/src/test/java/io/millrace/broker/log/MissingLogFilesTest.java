@@ -159,6 +159,54 @@ class MissingLogFilesTest {
         }
     }
 
+    /** The intact replicas would follow the log start offset. */
+    @ParameterizedTest
+    @ValueSource(strings = {"first emptied", "second emptied", "second missing"})
+    void retentionPassesLostRecordsOnlyOnceTheyHaveExpired(String loss) throws Exception {
+        long day = 86_400_000;
+        String[] config = {"cleanup.policy", "delete", "retention.ms", Long.toString(day)};
+        try (CompactedStore node = open()) {
+            PartitionLog log = node.table(config);
+            node.fill(log);
+            clock.step(loss.startsWith("second") ? 2 * day : 0);
+            node.fill(log);
+            node.fill(log);
+        }
+        Path segment = files(".log").get(loss.startsWith("first") ? 0 : 1);
+        long lostFrom = Long.parseLong(segment.getFileName().toString().replace(".log", ""));
+        Files.delete(segment);
+        if (loss.endsWith("emptied")) {
+            Files.createFile(segment);
+            // The start then reads all segments, and finds where each really ends.
+            Files.write(files(".log").getLast(), new byte[0]);
+        }
+
+        try (CompactedStore node = open()) {
+            SegmentedLog log = (SegmentedLog) node.table(config);
+            LogRetention.apply(log, 0, clock.millis());
+            assertThat(log.startOffset()).isLessThanOrEqualTo(lostFrom);
+            assertThat(log.replica().damagedFrom()).hasValue(lostFrom);
+
+            LogRetention.apply(log, 0, clock.millis() + 2 * day);
+            assertThat(log.startOffset()).isEqualTo(log.endOffset());
+            assertThat(log.replica().damagedFrom()).isEmpty();
+        }
+    }
+
+    @Test
+    void theSegmentsAreListedAgainAsSoonAsTheyAreCompactedOrDeleted() throws Exception {
+        try (CompactedStore node = open()) {
+            SegmentedLog log = (SegmentedLog) node.table();
+            node.write(log, 100, number -> "key-" + number);
+            node.clean();
+            List<Long> listed = SegmentManifest.listed(log.files().folder());
+            assertThat(listed).hasSize(log.segments() - 1);
+
+            LogRetention.apply(log, listed.get(1), clock.millis());
+            assertThat(SegmentManifest.listed(log.files().folder())).isEqualTo(listed.subList(1, listed.size()));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aSegmentThatIsPutBackHasItsAbortedTransactions(boolean wasShort) throws Exception {

@@ -36,6 +36,7 @@ class ReplicaDamageSimulationTest {
         NONE,
         MISSING_SEGMENT,
         SHORT_SEGMENT,
+        EMPTY_SEGMENTS,
         FLIPPED_BIT,
         MISSING_DIRECTORY
     }
@@ -76,6 +77,10 @@ class ReplicaDamageSimulationTest {
             boolean lost = store.lostPartitions().contains(PARTITION);
             PartitionLog log = store.create(PARTITION, ID, LogFixture.config(), 0);
             log.follow(log.replica().checkpointedHighWatermark());
+            if (random.nextBoolean()) {
+                // It may run before the replica has a role.
+                store.applyRetention();
+            }
             scrub(log);
             if (damage == Damage.NONE) {
                 assertThat(lost).as(description).isFalse();
@@ -145,6 +150,11 @@ class ReplicaDamageSimulationTest {
         switch (damage) {
             case NONE -> {}
             case MISSING_SEGMENT -> Files.delete(segment);
+            case EMPTY_SEGMENTS -> {
+                // With the last one, so that the start reads all of them.
+                Files.write(segment, new byte[0]);
+                Files.write(segments.getLast(), new byte[0]);
+            }
             case MISSING_DIRECTORY -> LogFixture.delete(log);
             case SHORT_SEGMENT, FLIPPED_BIT -> {
                 try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {

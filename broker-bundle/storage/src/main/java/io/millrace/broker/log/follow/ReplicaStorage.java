@@ -16,6 +16,12 @@ public interface ReplicaStorage {
     /** Whether compaction, here or on a replica from which this one has copied, may have removed records. */
     boolean mayHaveBeenCompacted();
 
+    /** Whether the cleanup policy includes compaction, or this log was compacted under an earlier one. */
+    boolean isOrWasCompacted();
+
+    /** The base offset of the first missing or short segment that may have had records at or after the offset. */
+    OptionalLong lostSegmentFrom(long offset);
+
     /** The first offset from which records may be missing or corrupt; empty if no damage is known. */
     OptionalLong damagedFrom();
 
