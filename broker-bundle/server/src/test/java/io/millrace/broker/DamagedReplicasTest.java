@@ -264,6 +264,14 @@ class DamagedReplicasTest {
             // This backup's replica was in the ISR when the tombstone was removed.
             cluster.stop(2);
             cluster.restore(2, backup);
+            try (Admin admin = cluster.admin()) {
+                // The settings no longer show that a tombstone can have expired.
+                AlterConfigOp raise = new AlterConfigOp(new ConfigEntry("delete.retention.ms", "86400000"), OpType.SET);
+                admin.incrementalAlterConfigs(
+                                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "table"), List.of(raise)))
+                        .all()
+                        .get();
+            }
             cluster.start(2);
             cluster.awaitInSync("table");
             assertThat(content(cluster, 2, "table")).doesNotContain("private").contains("other");

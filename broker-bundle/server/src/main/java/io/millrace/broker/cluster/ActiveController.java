@@ -217,8 +217,7 @@ final class ActiveController implements AutoCloseable {
         Voters.reconcile(quorum, images::image, balancer.deadNodes());
     }
 
-    /** Registers a node and returns its broker epoch. */
-    long register(Registration registration, Member member) throws IOException {
+    RegistrationResponse register(Registration registration, Member member) throws IOException {
         checkAddress(registration);
         AtomicBoolean restored = new AtomicBoolean();
         Errors error = decide((active, now) -> {
@@ -240,11 +239,12 @@ final class ActiveController implements AutoCloseable {
                     registration.node());
         }
         addToQuorum(member);
-        return images.image()
+        long epoch = images.image()
                 .nodes()
                 .node(registration.node())
                 .map(NodeImage::epoch)
                 .orElse(-1L);
+        return new RegistrationResponse(epoch, System.currentTimeMillis(), restored.get());
     }
 
     /** Controlled shutdown: fences the node, so that its partitions get new leaders. */

@@ -367,10 +367,9 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
         return switch (call) {
             case REGISTER -> {
                 RegistrationRequest decoded = RegistrationRequest.read(request);
-                yield ByteBuffer.allocate(2 * Long.BYTES)
-                        .putLong(current.controller().register(decoded.registration(), decoded.member()))
-                        .putLong(System.currentTimeMillis())
-                        .array();
+                yield current.controller()
+                        .register(decoded.registration(), decoded.member())
+                        .bytes();
             }
             case HEARTBEAT ->
                 new byte[] {

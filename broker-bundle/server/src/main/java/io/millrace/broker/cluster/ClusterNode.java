@@ -3,6 +3,7 @@ package io.millrace.broker.cluster;
 import io.millrace.broker.control.Heartbeat;
 import io.millrace.broker.control.LeaseTimes;
 import io.millrace.broker.control.ReplicaLogInfo;
+import io.millrace.broker.control.StorageReport;
 import io.millrace.broker.control.UncleanLeaderElection;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.ClusterMetadata.Shared;
@@ -244,6 +245,8 @@ final class ClusterNode implements AutoCloseable {
         long loggedAt = rejectedSince;
         long fallbackAt = rejectedSince + TimeUnit.MILLISECONDS.toNanos(TIMES.sessionTimeout());
         RegistrationRequest request = requests.apply(brokerEpoch());
+        StorageReport storage = request.registration().storage();
+        replicas.markRestored(storage.lost());
         while (!isRegistered(request)) {
             images.requireReadable();
             Optional<String> excluded = exclusion.reason().or(quorum::failure);
@@ -253,13 +256,13 @@ final class ClusterNode implements AutoCloseable {
             try {
                 // No leader contacts a removed node, so it asks the members that it knows.
                 List<String> target = seeds.isEmpty() && System.nanoTime() - fallbackAt > 0 ? reachable.get() : seeds;
-                ByteBuffer response = callController(target, Call.REGISTER, request.bytes(), REGISTER_TIMEOUT_MILLIS);
-                // The controller's time follows the broker epoch in the response.
-                ClockSkew.check(
-                                System.currentTimeMillis(),
-                                response.getLong(response.position() + Long.BYTES),
-                                "the controller")
+                RegistrationResponse response = RegistrationResponse.read(
+                        callController(target, Call.REGISTER, request.bytes(), REGISTER_TIMEOUT_MILLIS));
+                ClockSkew.check(System.currentTimeMillis(), response.time(), "the controller")
                         .ifPresent(LOG::warn);
+                if (response.restored()) {
+                    replicas.markRestored(storage.present());
+                }
             } catch (PeerRejectedException e) {
                 // The previous process's lease may not have expired yet.
                 if (e.getMessage().equals(NOT_CONTROLLER)) {

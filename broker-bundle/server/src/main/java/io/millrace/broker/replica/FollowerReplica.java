@@ -168,7 +168,7 @@ final class FollowerReplica {
         if (mayMissTombstones && MissedTombstones.skipOffsets(next, log.endOffset())) {
             log.replica().markDamaged(log.startOffset());
             throw new KafkaException(
-                    "this replica is older than delete.retention.ms and the leader has compacted the records after it,"
+                    "this replica may have missed tombstones, and the leader has compacted the records after it,"
                             + " so it is copied again from the start");
         }
     }

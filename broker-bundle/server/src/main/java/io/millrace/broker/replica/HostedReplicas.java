@@ -74,6 +74,8 @@ final class HostedReplicas implements ReplicaRoles {
      * may have removed them before the copy began, or before it learned that this replica is out of sync.
      */
     private final Map<PartitionId, Integer> copiedFrom = new HashMap<>();
+    /** The logs that this process found older than they had been, until they are in sync. */
+    private final Set<TopicPartition> restored = ConcurrentHashMap.newKeySet();
 
     /** @param maxLagMs how long a follower may lag before an ISR shrink removes it */
     HostedReplicas(
@@ -89,6 +91,11 @@ final class HostedReplicas implements ReplicaRoles {
         this.maxLagMs = maxLagMs;
         this.monotonicMillis = monotonicMillis;
         this.clock = clock;
+    }
+
+    /** Must be called before the first assignment, with the logs that were restored from a copy or have lost records. */
+    void markRestored(Set<TopicPartition> partitions) {
+        restored.addAll(partitions);
     }
 
     /** Returns null unless this node leads the partition. */
@@ -198,6 +205,7 @@ final class HostedReplicas implements ReplicaRoles {
                                 && image.nodes().node(node).isPresent()));
         if (state.isr().contains(self)) {
             copiedFrom.remove(id);
+            restored.remove(log.topicPartition());
             log.replica().repaired();
         }
         if (ReplicaRepair.isDamaged(log) && state.presumedComplete().contains(self)) {
@@ -248,13 +256,16 @@ final class HostedReplicas implements ReplicaRoles {
             return false;
         }
         copiedFrom.remove(id);
-        if (!log.config().compacted()) {
+        if (restored.contains(log.topicPartition())) {
+            // The topic's settings may have been different since, so neither they nor the log's age prove anything.
+            return true;
+        }
+        if (!log.replica().isOrWasCompacted()) {
             return false;
         }
         try {
             long newest = log.maxTimestamp().map(found -> found.timestamp).orElse(0L);
-            return MissedTombstones.mayHaveExpired(
-                    newest, Long.parseLong(log.config().get("delete.retention.ms")), clock.millis());
+            return MissedTombstones.mayHaveExpired(newest, log.config(), clock.millis());
         } catch (KafkaException _) {
             return true;
         }
@@ -275,6 +286,7 @@ final class HostedReplicas implements ReplicaRoles {
     @Override
     public void stopReplica(TopicPartition partition) {
         PartitionId id = ids.remove(partition);
+        restored.remove(partition);
         if (id != null) {
             endLeadership(id);
             stopFollowing(id);

@@ -1,5 +1,7 @@
 package io.millrace.broker.replica;
 
+import io.millrace.broker.log.LogConfig;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 
@@ -15,9 +17,13 @@ final class MissedTombstones {
 
     /**
      * A tombstone that was written after the replica's newest record is kept for at least {@code delete.retention.ms}.
+     * That record may have been written earlier than its timestamp says.
      */
-    static boolean mayHaveExpired(long newestTimestamp, long deleteRetentionMs, long now) {
-        return now - newestTimestamp >= deleteRetentionMs;
+    static boolean mayHaveExpired(long newestTimestamp, LogConfig config, long now) {
+        long maxAheadMs = config.timestampType() == TimestampType.CREATE_TIME
+                ? Long.parseLong(config.get("message.timestamp.after.max.ms"))
+                : 0;
+        return now - newestTimestamp >= Long.parseLong(config.get("delete.retention.ms")) - maxAheadMs;
     }
 
     /** Whether the leader has compacted away any record from that offset to the end of these. */

@@ -11,10 +11,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Runs the threads and connections of this node's {@link HostedReplicas} in a cluster. Together they are the
@@ -73,6 +75,11 @@ public final class ReplicaManager implements AutoCloseable {
 
     public ReplicaRoles roles() {
         return replicas;
+    }
+
+    /** @see HostedReplicas#markRestored */
+    public void markRestored(Set<TopicPartition> partitions) {
+        replicas.markRestored(partitions);
     }
 
     /** Describes this node's logs of those partitions that it knows to have no leader. */

@@ -2,6 +2,7 @@ package io.millrace.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.broker.log.LogConfig;
 import io.millrace.broker.log.LogStore;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -23,8 +25,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Node 3 copies a compacted log whose records are older than {@code delete.retention.ms}. */
+/** Node 3 copies a compacted log whose records are by default older than {@code delete.retention.ms}. */
 class HostedReplicasTest {
 
     private static final PartitionId ID = new PartitionId(new Uuid(1, 1), 0);
@@ -40,6 +44,7 @@ class HostedReplicasTest {
     private LogStore store;
     private PartitionLog log;
     private PartitionState state = PartitionState.created(ALL);
+    private long timestamp = 1;
 
     @BeforeEach
     void open() {
@@ -107,6 +112,28 @@ class HostedReplicasTest {
         assertThat(log.endOffset()).isEqualTo(10);
     }
 
+    @ParameterizedTest(name = "{0}: {1}, newest record {2} minutes old, restored: {3}")
+    @CsvSource({
+        "compact, 86400000, 0, false, false",
+        "compact, 86400000, 0, true, true",
+        "delete, 86400000, 0, true, true",
+        "delete, 86400000, 2000, false, false",
+        "compact, 1000, -30, false, true",
+        "compact, 86400000, 1410, false, true"
+    })
+    void startsOverUnlessItsTombstonesAreKnownToBeKept(
+            String policy, String deleteRetentionMs, int ageMinutes, boolean restored, boolean startsOver) {
+        log.reconfigure(LogConfig.of(Map.of("cleanup.policy", policy, "delete.retention.ms", deleteRetentionMs)));
+        timestamp = System.currentTimeMillis() - ageMinutes * 60_000L;
+        follow(1, ALL);
+        receive(0);
+        replicas.markRestored(restored ? Set.of(log.topicPartition()) : Set.of());
+        follow(2, OTHERS);
+
+        assertThat(catchThrowable(() -> receive(5)) != null).isEqualTo(startsOver);
+        assertThat(log.replica().damagedFrom().isPresent()).isEqualTo(startsOver);
+    }
+
     /** Starts a new leader epoch. */
     private void follow(int leader, List<Integer> isr) {
         state = state.withLeader(leader, isr, List.of()).withLeaderEpoch(state.leaderEpoch() + 1);
@@ -118,8 +145,8 @@ class HostedReplicasTest {
     }
 
     private void receive(long offset) {
-        MemoryRecords records =
-                MemoryRecords.withRecords(offset, Compression.NONE, 0, new SimpleRecord(1, new byte[1], new byte[1]));
+        MemoryRecords records = MemoryRecords.withRecords(
+                offset, Compression.NONE, 0, new SimpleRecord(timestamp, new byte[1], new byte[1]));
         FollowerReplica follower = replicas.follower(ID);
         FetchResult result = new FetchResult(0, 0, 0, null);
         follower.apply(

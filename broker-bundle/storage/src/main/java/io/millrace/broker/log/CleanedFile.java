@@ -106,6 +106,7 @@ final class CleanedFile implements CleanedSegment {
 
     private void begin() throws IOException {
         try {
+            swap.folder().noteCompaction();
             log.files().manifest().invalidate();
             swap.begin();
         } catch (IOException | RuntimeException e) {

@@ -91,6 +91,9 @@ final class LogTail {
             if (!folder.hasGaps()) {
                 folder.noteGaps();
             }
+            if (limit.compacted()) {
+                folder.noteCompaction();
+            }
             hasGaps = true;
         }
         if (next - segments.active().baseOffset() > Integer.MAX_VALUE) {

@@ -38,6 +38,8 @@ final class ReplicaFiles implements ReplicaStorage {
     private volatile Runnable damageListener = () -> {};
     /** Where the log ended before a repair; -1 if no segments are kept. An earlier process may have left some. */
     private volatile long repairingUntil;
+    /** The high watermark before a repair; 0 if an earlier process began it. */
+    private volatile long committedBeforeRepair;
 
     ReplicaFiles(SegmentedLog log, ReplicaRole role, SegmentManifest manifest) {
         this.log = log;
@@ -236,13 +238,14 @@ final class ReplicaFiles implements ReplicaStorage {
         }
         Segments segments = log.files().segments();
         // The leader may have compacted away a tombstone after the damage, for a key that this log has before it.
-        Segment first = log.config().compacted() ? segments.first() : segments.holding(damaged);
-        boolean missing = manifest.firstLost().equals(OptionalLong.of(damaged))
-                && !log.config().compacted();
+        boolean compacted = isOrWasCompacted();
+        Segment first = compacted ? segments.first() : segments.holding(damaged);
+        boolean missing = manifest.firstLost().equals(OptionalLong.of(damaged)) && !compacted;
         long offset = first == null || missing ? damaged : Math.min(damaged, first.baseOffset());
         long end = log.endOffset();
         keep(offset, SegmentCopies.REPAIRING);
         repairingUntil = end;
+        committedBeforeRepair = Math.max(committedBeforeRepair, log.highWatermark());
         log.truncateTo(offset);
         corruptFrom.set(INTACT);
         LOG.warn(
@@ -255,18 +258,29 @@ final class ReplicaFiles implements ReplicaStorage {
 
     @Override
     public void repaired() {
-        if (repairingUntil < 0 || log.endOffset() < repairingUntil) {
+        long end = log.endOffset();
+        boolean lostRecords = end < committedBeforeRepair;
+        if (repairingUntil < 0 || (end < repairingUntil && !lostRecords)) {
             return;
         }
-        if (repairingUntil > 0) {
+        if (repairingUntil > 0 && !lostRecords) {
             LOG.info("{}: repaired", log.topicPartition());
         }
         repairingUntil = -1;
+        committedBeforeRepair = 0;
         log.dir().housekeeping().later(0, () -> {
             log.files().renaming().lock();
             try {
                 if (log.isOnline() && repairingUntil < 0) {
-                    SegmentCopies.delete(log.files().folder(), SegmentCopies.REPAIRING);
+                    List<Path> kept = SegmentCopies.endRepair(log.files().folder(), lostRecords ? 0 : end);
+                    if (!kept.isEmpty()) {
+                        LOG.error(
+                                "{}: the repair ended at offset {}, before the end of the old segments, as after an"
+                                        + " unclean leader election; they are kept in {}",
+                                log.topicPartition(),
+                                end,
+                                kept);
+                    }
                 }
             } finally {
                 log.files().renaming().unlock();

@@ -19,6 +19,8 @@ final class SegmentCopies {
     /** Suffix of committed records that the leader does not have. They stay until the user deletes them. */
     static final String TRUNCATED = ".truncated";
 
+    private static final int DIGITS = 20;
+
     private SegmentCopies() {}
 
     /** Durable on return. Whole segments are hard-linked, so that they take no extra space. */
@@ -42,12 +44,35 @@ final class SegmentCopies {
         return copies;
     }
 
-    static void delete(PartitionFolder directory, String suffix) throws IOException {
-        try (DirectoryStream<Path> copies = Files.newDirectoryStream(directory.path(), "*" + suffix)) {
-            for (Path copy : copies) {
+    /**
+     * Deletes the segments that were kept for a repair, unless one of them starts at or after the offset. They may then
+     * be the only copy of their records, and all are renamed to {@link #TRUNCATED}.
+     *
+     * @return the renamed files
+     */
+    static List<Path> endRepair(PartitionFolder directory, long repairedUntil) throws IOException {
+        List<Path> copies = new ArrayList<>();
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(directory.path(), "[0-9]".repeat(DIGITS) + ".log*" + REPAIRING)) {
+            files.forEach(copies::add);
+        }
+        boolean keeps = copies.stream().anyMatch(copy -> offsetOf(copy) >= repairedUntil);
+        List<Path> kept = new ArrayList<>();
+        for (Path copy : copies) {
+            if (keeps) {
+                kept.add(Files.move(copy, unusedName(directory, offsetOf(copy), TRUNCATED)));
+            } else {
                 Files.deleteIfExists(copy);
             }
         }
+        if (keeps) {
+            DurableFile.syncFolder(directory.path());
+        }
+        return kept;
+    }
+
+    private static long offsetOf(Path copy) {
+        return Long.parseLong(copy.getFileName().toString().substring(0, DIGITS));
     }
 
     private static Path unusedName(PartitionFolder directory, long offset, String suffix) {

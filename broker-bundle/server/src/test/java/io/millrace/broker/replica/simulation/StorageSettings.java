@@ -36,6 +36,7 @@ record StorageSettings(
                 "index.interval.bytes", oneOf(random, "0", "300", "4096"),
                 "min.cleanable.dirty.ratio", oneOf(random, "0", "0.5"),
                 "delete.retention.ms", oneOf(random, "0", "1000", "5000", "86400000"),
+                "message.timestamp.after.max.ms", "0",
                 "file.delete.delay.ms", oneOf(random, "0", "200", "3000")));
         LogStoreConfig store = new LogStoreConfig(
                 // The topic overrides this default, so it must never apply.

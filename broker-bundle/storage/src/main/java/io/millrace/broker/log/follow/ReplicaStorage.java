@@ -49,7 +49,7 @@ public interface ReplicaStorage {
      */
     void truncateDamage();
 
-    /** The replica is in sync, so the segments that {@link #truncateDamage} kept are deleted. */
+    /** The replica is in sync, so the segments that {@link #truncateDamage} kept are deleted, unless it lacks their records. */
     void repaired();
 
     /**
