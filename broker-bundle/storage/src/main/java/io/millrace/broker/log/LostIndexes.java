@@ -36,6 +36,10 @@ final class LostIndexes {
     static void requestRebuild(PartitionFolder directory, long base) throws IOException {
         if (!hasTransactionIndex(directory, base)) {
             TransactionIndexCount.write(transactionIndex(directory, base), 1);
+            if (!hasTransactionIndex(directory, base)) {
+                throw new IOException(transactionIndex(directory, base)
+                        + " may be lost, and no file can be created to rebuild it; free disk space and restart");
+            }
         }
     }
 

@@ -27,31 +27,35 @@ final class TransactionIndexCount {
 
     private TransactionIndexCount() {}
 
-    /** Returns 0 if the count is unknown, as for segments of Kafka and of earlier releases. */
+    /**
+     * Returns 0 if there is no file, as for segments of Kafka and of earlier releases. A file without a valid count
+     * means at least one entry, because none is written for an empty index.
+     */
     static int read(Path index) throws IOException {
         try {
             Matcher content = CONTENT.matcher(Files.readString(fileOf(index), StandardCharsets.ISO_8859_1));
-            return content.matches() ? Integer.parseInt(content.group(1)) : 0;
+            return content.matches() ? Integer.parseInt(content.group(1)) : 1;
         } catch (NoSuchFileException _) {
             return 0;
         }
     }
 
-    /** Leaves the count unknown if it cannot be written, so that recovery and compaction work on a full disk. */
+    /** A failed write is only logged, so that recovery and compaction work on a full disk. It leaves an empty file. */
     static void write(Path index, int entries) throws IOException {
         Path file = fileOf(index);
-        if (entries > 0) {
-            try {
-                Files.writeString(file, HEADER + entries + "\n");
-                return;
-            } catch (IOException e) {
-                LOG.warn(
-                        "cannot write {}, so a loss of the transaction index would go unnoticed: {}",
-                        file,
-                        e.toString());
+        if (entries == 0) {
+            Files.deleteIfExists(file);
+            return;
+        }
+        try {
+            Files.writeString(file, HEADER + entries + "\n");
+        } catch (IOException e) {
+            LOG.warn("cannot write {}, so a short transaction index could go unnoticed: {}", file, e.toString());
+            // An older count may be too high.
+            if (Files.exists(file) && Files.size(file) > 0) {
+                Files.delete(file);
             }
         }
-        Files.deleteIfExists(file);
     }
 
     private static Path fileOf(Path index) {

@@ -85,6 +85,23 @@ class MissingLogFilesTest {
     }
 
     @Test
+    void aRebuildCanBeRequestedOnAFullDisk(@TempDir Path mount) throws Exception {
+        delete(".txnindex");
+        delete(TransactionIndexCount.SUFFIX);
+        Path copy = mount.resolve("store");
+        try (TinyDisk disk = TinyDisk.mount(mount, 40 << 20)) {
+            CompactedStore.copy(directory, copy);
+            disk.fill(0);
+            // A start would first make room by deleting the clean shutdown marker.
+            LostIndexes.requestRebuild(new PartitionFolder(copy.resolve(CompactedStore.TABLE.toString())), 0);
+            try (LogStore store = LogFixture.open(copy)) {
+                assertThat(aborted(store.log(CompactedStore.TABLE).orElseThrow()))
+                        .containsExactly(2L, 4L);
+            }
+        }
+    }
+
+    @Test
     void anOrdinaryRestartRequestsNoRebuild() throws Exception {
         try (CompactedStore node = open()) {
             node.write(node.table(), 100, number -> "key-" + number);
