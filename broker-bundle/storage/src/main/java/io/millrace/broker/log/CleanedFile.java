@@ -85,7 +85,7 @@ final class CleanedFile implements CleanedSegment {
             }
             writeIndexes();
             Files.setLastModifiedTime(swap.cleaned(".log"), Files.getLastModifiedTime(old.getLast().path(".log")));
-            begin();
+            begin(old);
             exchange(old);
         } finally {
             log.files().renaming().unlock();
@@ -104,10 +104,10 @@ final class CleanedFile implements CleanedSegment {
         }
     }
 
-    private void begin() throws IOException {
+    private void begin(List<Segment> old) throws IOException {
         try {
             swap.folder().noteCompaction();
-            log.files().manifest().invalidate();
+            log.files().manifest().invalidate(old.getFirst().baseOffset(), old.getLast().baseOffset() + 1);
             swap.begin();
         } catch (IOException | RuntimeException e) {
             if (swap.isBegun()) {

@@ -94,7 +94,7 @@ final class DiskSpace {
         }
     }
 
-    private static boolean isFull(IOException refused) {
+    static boolean isFull(IOException refused) {
         return Shortage.SPACE.isWhy(refused) || Shortage.QUOTA.isWhy(refused);
     }
 

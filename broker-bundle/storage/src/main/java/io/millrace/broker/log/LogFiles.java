@@ -136,7 +136,7 @@ final class LogFiles {
         announceCut(0);
         return change(0, offset, () -> {
             checkpoint.lower(place, partition, 0);
-            manifest.invalidate();
+            manifest.invalidateFrom(0);
             List<Segment> old = List.copyOf(segments.all());
             old.forEach(Segment::detach);
             unlink(old);
@@ -207,9 +207,9 @@ final class LogFiles {
 
     private List<Segment> cut(long offset, int indexIntervalBytes) throws IOException {
         checkpoint.lower(place, partition, offset);
-        manifest.invalidate();
         List<Segment> old = List.copyOf(segments.from(offset));
         Segment holding = old.getFirst();
+        manifest.invalidateFrom(holding.baseOffset());
         if (holding.baseOffset() >= offset) {
             return replaceEnd(old, removeAndBegin(old, offset), offset);
         }
@@ -222,7 +222,7 @@ final class LogFiles {
 
     private List<Segment> beginAnew(long offset) throws IOException {
         checkpoint.lower(place, partition, 0);
-        manifest.invalidate();
+        manifest.invalidateFrom(0);
         List<Segment> old = List.copyOf(segments.all());
         replaceEnd(old, removeAndBegin(old, offset), 0);
         offsets.startAt(offset);
@@ -272,13 +272,42 @@ final class LogFiles {
      */
     void retire(LogLimits limits, boolean mayBeTiered, long before, long now, List<Segment> gone) throws IOException {
         locks.renaming().lock();
+        try {
+            long until = unlistExpired(retention(limits, before, now));
+            retireBefore(until, limits, mayBeTiered, before, now, gone);
+        } finally {
+            locks.renaming().unlock();
+        }
+    }
+
+    private Retention retention(LogLimits limits, long before, long now) {
+        return new Retention(limits, segments.bytes(), Math.max(before, offsets.start()), offsets.settled(), now);
+    }
+
+    /**
+     * Removes expired segments from the manifest. That syncs, so it is done before appends are blocked.
+     *
+     * @return the base offset of the first sealed segment to retain, or {@code Long.MAX_VALUE}
+     */
+    private long unlistExpired(Retention retention) throws IOException {
+        Segment first = segments.first();
+        Segment active = segments.active();
+        Segment retained = first;
+        while (retained != active && isExpired(retained, retention)) {
+            retained = segments.after(retained);
+        }
+        if (retained != first) {
+            manifest.invalidate(0, retained.baseOffset());
+        }
+        // The manifest cannot list the active segment or a later one while the renaming lock is held.
+        return retained == active ? Long.MAX_VALUE : retained.baseOffset();
+    }
+
+    private void retireBefore(long until, LogLimits limits, boolean mayBeTiered, long before, long now, List<Segment> gone) throws IOException {
         locks.appending().lock();
         try {
-            Retention retention = new Retention(limits, segments.bytes(), Math.max(before, offsets.start()), offsets.settled(), now);
-            for (Segment segment = segments.first(); isExpired(segment, retention); segment = segments.first()) {
-                if (gone.isEmpty()) {
-                    manifest.invalidate();
-                }
+            Retention retention = retention(limits, before, now);
+            for (Segment segment = segments.first(); segment.baseOffset() < until && isExpired(segment, retention); segment = segments.first()) {
                 if (segments.count() == 1) {
                     tail.roll();
                 }
@@ -301,7 +330,6 @@ final class LogFiles {
             }
         } finally {
             locks.appending().unlock();
-            locks.renaming().unlock();
         }
     }
 

@@ -26,7 +26,7 @@ final class OverflowedSegments {
             if (baseOffsets.get(i + 1) - 1 - base > Integer.MAX_VALUE) {
                 OptionalInt position = PlaceholderBatch.atEndOf(folder.log(base));
                 if (position.isPresent()) {
-                    manifest.invalidate();
+                    manifest.invalidate(base, baseOffsets.get(i + 1));
                     truncate(folder, base, position.getAsInt());
                 }
             }

@@ -108,7 +108,7 @@ final class ReplicaFiles implements ReplicaStorage {
         }
     }
 
-    /** After segments were replaced or deleted. Until the manifest is written, a start would not notice a lost segment. */
+    /** After segments were replaced or deleted. A start would not notice the loss of a segment that is not listed. */
     void renewManifest() {
         try {
             storeManifest();

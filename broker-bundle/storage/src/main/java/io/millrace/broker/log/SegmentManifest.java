@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -15,8 +16,8 @@ import org.slf4j.LoggerFactory;
  * The file that lists a log's sealed segments with their sizes, so that startup detects one that is missing or
  * short. Offsets cannot show that, because compaction and retention also leave gaps.
  *
- * <p>Code that removes or replaces a segment calls {@link #invalidate} first, and the next checkpoint writes the list
- * again. Lost segments stay listed until the log is repaired. Used with the log's {@code renaming} lock held.
+ * <p>Code that removes or replaces segments calls {@link #invalidate} for them first, and the next checkpoint completes
+ * the list. Lost segments stay listed until the log is repaired. Used with the log's {@code renaming} lock held.
  */
 final class SegmentManifest {
 
@@ -36,6 +37,8 @@ final class SegmentManifest {
     private volatile List<Long> lostBases = List.of();
     /** The file lists the segments before this offset; {@link #NONE} if it has to be written. */
     private volatile long listedUntil = NONE;
+    /** The greatest base offset that {@link #verify} found in the file. */
+    private long lastVerified = NONE;
 
     SegmentManifest(LogPlace place, Segments segments, Runnable onStale) {
         this.place = place;
@@ -45,17 +48,24 @@ final class SegmentManifest {
 
     /** Returns the base offsets that the file in that directory lists. */
     static List<Long> listed(PartitionFolder folder) throws IOException {
-        return CheckpointLines.readSummed(folder.path().resolve(NAME), FIELDS).orElse(List.of()).stream()
-                .map(line -> Long.parseLong(line[0]))
-                .toList();
+        return List.copyOf(read(folder).keySet());
+    }
+
+    private static TreeMap<Long, Long> read(PartitionFolder folder) throws IOException {
+        TreeMap<Long, Long> sizes = new TreeMap<>();
+        CheckpointLines.readSummed(folder.path().resolve(NAME), FIELDS)
+                .orElse(List.of())
+                .forEach(line -> sizes.put(Long.parseLong(line[0]), Long.parseLong(line[1])));
+        return sizes;
     }
 
     /** Compares the list with the files. To be called before recovery changes any of them. */
     void verify(List<Long> bases) throws IOException {
         int intact = 0;
-        for (String[] line : CheckpointLines.readSummed(file(), FIELDS).orElse(List.of())) {
-            long base = Long.parseLong(line[0]);
-            long expected = Long.parseLong(line[1]);
+        for (Map.Entry<Long, Long> size : read(place.folder()).entrySet()) {
+            long base = size.getKey();
+            long expected = size.getValue();
+            lastVerified = base;
             Path segment = place.folder().log(base);
             boolean exists = Files.exists(segment);
             if (exists && Files.size(segment) == expected) {
@@ -78,19 +88,20 @@ final class SegmentManifest {
     /** Called after recovery. What it truncated from the end of the log is not a hole: the log is merely shorter. */
     void recovered() throws IOException {
         long active = segments.active().baseOffset();
-        if (!lost.tailMap(active).isEmpty() || listedUntil > active) {
+        if (lastVerified >= active) {
             lost.tailMap(active).clear();
             changed();
-            invalidate();
+            invalidateFrom(active);
         }
     }
 
     /** The active segment is about to be sealed although records are missing at its end. */
     void sealedShort() {
-        lost.put(segments.active().baseOffset(), NONE);
+        long active = segments.active().baseOffset();
+        lost.put(active, NONE);
         changed();
         try {
-            invalidate();
+            invalidateFrom(active);
         } catch (IOException e) {
             LOG.warn("cannot write {}, will retry at the next checkpoint: {}", file(), e.toString());
         }
@@ -113,15 +124,31 @@ final class SegmentManifest {
         return OptionalLong.empty();
     }
 
-    /** Segments are about to change. Durable on return, and needs no space unless segments are lost. */
-    void invalidate() throws IOException {
+    /**
+     * The segments with base offsets in that range are about to change. The others stay listed, so that their loss is
+     * noticed even after a crash, unless the disk is full. Durable on return.
+     *
+     * @param until exclusive
+     */
+    void invalidate(long from, long until) throws IOException {
         listedUntil = NONE;
         onStale.run();
-        if (!lost.isEmpty() && !place.dir().space().isScarce()) {
-            write(lost);
-        } else if (Files.deleteIfExists(file())) {
-            DurableFile.syncFolder(place.folder().path());
+        TreeMap<Long, Long> sizes = read(place.folder());
+        sizes.subMap(from, until).clear();
+        sizes.putAll(lost);
+        try {
+            replace(sizes);
+        } catch (IOException e) {
+            if (!DiskSpace.isFull(e) && !place.dir().space().isScarce()) {
+                throw e;
+            }
+            // Retention must still be able to free space.
+            delete();
         }
+    }
+
+    void invalidateFrom(long offset) throws IOException {
+        invalidate(offset, Long.MAX_VALUE);
     }
 
     /** The log was truncated to that offset, so segments that were lost after it no longer count. */
@@ -129,7 +156,7 @@ final class SegmentManifest {
         if (!lost.tailMap(offset).isEmpty()) {
             lost.tailMap(offset).clear();
             changed();
-            invalidate();
+            invalidateFrom(offset);
         }
     }
 
@@ -139,7 +166,7 @@ final class SegmentManifest {
         if (first != null && !lost.headMap(first.baseOffset()).isEmpty()) {
             lost.headMap(first.baseOffset()).clear();
             changed();
-            invalidate();
+            invalidate(0, first.baseOffset());
         }
     }
 
@@ -161,18 +188,32 @@ final class SegmentManifest {
                 sizes.putIfAbsent(segment.baseOffset(), (long) segment.bytes());
             }
         }
-        if (!sizes.isEmpty()) {
-            write(sizes);
-        }
+        boolean wrote = replace(sizes);
         listedUntil = until;
-        return !sizes.isEmpty();
+        return wrote;
     }
 
-    private void write(TreeMap<Long, Long> sizes) throws IOException {
+    /** Returns whether the file changed. */
+    private boolean replace(TreeMap<Long, Long> sizes) throws IOException {
+        if (sizes.isEmpty()) {
+            return delete();
+        }
+        if (sizes.equals(read(place.folder()))) {
+            return false;
+        }
         List<String> lines = sizes.entrySet().stream()
                 .map(size -> size.getKey() + " " + size.getValue())
                 .toList();
         DurableFile.replace(file(), CheckpointLines.writeSummed(lines, FIELDS));
+        return true;
+    }
+
+    private boolean delete() throws IOException {
+        boolean existed = Files.deleteIfExists(file());
+        if (existed) {
+            DurableFile.syncFolder(place.folder().path());
+        }
+        return existed;
     }
 
     private void changed() {

@@ -3,22 +3,25 @@ package io.millrace.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.log.PartitionLog.Origin;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FullDiskRetentionTest {
 
     @TempDir
     private Path directory;
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @Timeout(120)
-    void retentionFreesSpaceOnADiskWithoutAFreeByte() throws Exception {
+    void retentionFreesSpaceOnADiskWithoutAFreeByte(boolean hasManifest) throws Exception {
         try (TinyDisk disk = TinyDisk.mount(directory, 40 << 20);
                 LogStore store = LogFixture.open(directory.resolve("store"))) {
             LogConfig config = LogConfig.of(
@@ -28,8 +31,12 @@ class FullDiskRetentionTest {
                 log.append(Batches.of("x".repeat(90_000)), Origin.CLIENT, 0, false);
             }
             ((SegmentedLog) log).checkpoint().write();
-            // Retention deletes this file first, which would make room.
-            ((SegmentedLog) log).files().manifest().invalidate();
+            ((SegmentedLog) log).flush().sync();
+            ((SegmentedLog) log).replica().storeManifest();
+            if (!hasManifest) {
+                // Retention deletes this file if it cannot rewrite it, which makes room.
+                Files.delete(((SegmentedLog) log).files().folder().path().resolve(SegmentManifest.NAME));
+            }
             disk.fill(0);
             store.applyRetention();
             while (directory.toFile().getUsableSpace() < 4 * 90_000) {
