@@ -287,14 +287,15 @@ class DamagedReplicasTest {
             Path segment = cluster.segments(2, "orders").get(1);
             Path copy = Files.move(segment, directory.resolve("segment"));
             cluster.start(2);
-            try (Admin admin = cluster.admin()) {
+            try (Admin admin = cluster.admin();
+                    CapturedLog leader = CapturedLog.of("io.millrace.broker.replica.FollowerSession")) {
                 admin.alterPartitionReassignments(Map.of(
                                 new TopicPartition("orders", 0), Optional.of(new NewPartitionReassignment(List.of(1)))))
                         .all()
                         .get();
+                await(() -> leader.contains("orders-0: cannot replicate to node 1, will retry: its segment from"));
             }
-            await(() -> Files.exists(cluster.log(1, "orders"))
-                    && content(cluster, 1, "orders").contains("r3 "));
+            await(() -> content(cluster, 1, "orders").contains("r3 "));
 
             cluster.stop(2);
             assertThat(content(cluster, 1, "orders")).doesNotContain("r8 ");
