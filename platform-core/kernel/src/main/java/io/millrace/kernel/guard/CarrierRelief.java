@@ -76,7 +76,7 @@ public final class CarrierRelief implements AutoCloseable {
             // Last, because logging takes locks that may be waiting for a virtual thread to get a carrier.
             LOG.error("no virtual thread was scheduled for at least {} ms and {} are waiting: spinning or blocking code pins all {} carrier threads; raising their number to {}."
                     + " This can happen while a node starts on a busy machine. If its CPU use stays high or this repeats, find that code with"
-                    + " 'jcmd {} Thread.dump_to_file', and remove its plugin", PATIENCE_MS, waiting, carriers,
+                    + " 'jcmd {} Thread.print', and remove its plugin", PATIENCE_MS, waiting, carriers,
                     more, ProcessHandle.current().pid());
         }
     }

@@ -75,6 +75,34 @@ class CarrierReliefTest {
         }
     }
 
+    @Test
+    void theCommandInTheLogShowsTheSpinningCode() throws Exception {
+        for (int i = 0; i < carriers; i++) {
+            Thread.startVirtualThread(this::spin);
+        }
+        assertThat(spinning.await(30, TimeUnit.SECONDS)).isTrue();
+        CompletableFuture<String> message = new CompletableFuture<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                message.complete(event.getFormattedMessage());
+            }
+        };
+        appender.start();
+        Logger log = (Logger) LoggerFactory.getLogger(CarrierRelief.class);
+        log.addAppender(appender);
+        try (CarrierRelief relief = new CarrierRelief()) {
+            relief.start();
+            String[] command = message.get(60, TimeUnit.SECONDS).split("'")[1].split(" ");
+            assertThat(command).as("Thread.dump_to_file can crash the JVM (JDK-8364343)").doesNotContain("Thread.dump_to_file");
+            command[0] = System.getProperty("java.home") + "/bin/" + command[0];
+            Process jcmd = new ProcessBuilder(command).redirectErrorStream(true).start();
+            assertThat(jcmd.inputReader().readAllAsString()).contains("CarrierReliefTest.spin(");
+        } finally {
+            log.detachAppender(appender);
+        }
+    }
+
     private void spin() {
         spinning.countDown();
         while (!enough) {
