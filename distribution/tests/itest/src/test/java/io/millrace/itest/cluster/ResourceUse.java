@@ -16,6 +16,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Samples of what a node holds, and the check that it does not keep growing. */
@@ -36,6 +38,8 @@ final class ResourceUse {
         }
     }
 
+    private static final Pattern VIRTUAL_THREAD_ROW = Pattern.compile(": +(\\d+) +\\d+ +java\\.lang\\.VirtualThread ");
+
     private final SecuredNode node;
     private final Set<String> growingTopics;
     private final List<Map<Resource, Long>> samples = new ArrayList<>();
@@ -49,9 +53,11 @@ final class ResourceUse {
     /** Takes a sample after a full garbage collection, and returns it as text. Its dumps stay, to explain a leak. */
     String sample() throws Exception {
         Map<Resource, Long> sample = new EnumMap<>(Resource.class);
-        sample.put(Resource.HEAP_KB, liveHeap() >> 10);
+        String histogram = dump("GC.class_histogram", "heap");
+        dump("Thread.print", "threads");
+        sample.put(Resource.HEAP_KB, Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1)) >> 10);
         sample.put(Resource.THREADS, count("task"));
-        sample.put(Resource.VIRTUAL_THREADS, virtualThreads());
+        sample.put(Resource.VIRTUAL_THREADS, virtualThreads(histogram));
         sample.put(Resource.FILE_HANDLES, fileHandles());
         sample.put(Resource.DISK_KB, size(node.data().toFile()) >> 10);
         samples.add(sample);
@@ -69,6 +75,7 @@ final class ResourceUse {
     private long fileHandles() throws Exception {
         Result listing =
                 Result.of(SecuredCluster.TIMEOUT, List.of("ls", "-l", "/proc/" + node.pid() + "/fd"), Map.of());
+        assertThat(listing.output()).as("the node's open files").contains(" -> ");
         Files.writeString(node.file("files-" + samples.size() + ".txt"), listing.output());
         return listing.output()
                 .lines()
@@ -76,18 +83,20 @@ final class ResourceUse {
                 .count();
     }
 
-    private long liveHeap() throws Exception {
-        String histogram = jcmd("GC.class_histogram").strip();
-        Files.writeString(node.file("heap-" + samples.size() + ".txt"), histogram);
-        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
+    private String dump(String command, String name) throws Exception {
+        String output = jcmd(command).strip();
+        Files.writeString(node.file(name + "-" + samples.size() + ".txt"), output);
+        return output;
     }
 
-    private long virtualThreads() throws Exception {
-        Path dump = node.file("threads-" + samples.size() + ".txt");
-        jcmd("Thread.dump_to_file " + dump);
-        return Files.readAllLines(dump).stream()
-                .filter(line -> line.matches("#\\d+ \".*\" virtual.*"))
-                .count();
+    /**
+     * Includes threads that have ended but are still reachable. {@code Thread.dump_to_file} would list the live ones,
+     * but can crash the node (JDK-8364343).
+     */
+    private static long virtualThreads(String histogram) {
+        Matcher row = VIRTUAL_THREAD_ROW.matcher(histogram);
+        assertThat(row.find()).as("the histogram has virtual threads").isTrue();
+        return Long.parseLong(row.group(1));
     }
 
     private String jcmd(String command) throws Exception {

@@ -332,7 +332,10 @@ public final class Millrace implements AutoCloseable {
         }
     }
 
-    /** Saves a dump that includes virtual threads, because a hang rarely happens twice, and returns where it is. */
+    /**
+     * Saves a dump that includes virtual threads, because a hang rarely happens twice, and returns where it is.
+     * Call it only once a test has failed: it can crash the node (JDK-8364343).
+     */
     public String threadDump() {
         Path dump = Path.of("target", "threads-" + pid() + ".txt").toAbsolutePath();
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
