@@ -6,12 +6,14 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import jdk.management.VirtualThreadSchedulerMXBean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 class CarrierReliefTest {
@@ -76,7 +78,7 @@ class CarrierReliefTest {
     }
 
     @Test
-    void theCommandInTheLogShowsTheSpinningCode() throws Exception {
+    void theCommandInTheLogShowsTheSpinningCode(@TempDir Path directory) throws Exception {
         for (int i = 0; i < carriers; i++) {
             Thread.startVirtualThread(this::spin);
         }
@@ -96,8 +98,10 @@ class CarrierReliefTest {
             String[] command = message.get(60, TimeUnit.SECONDS).split("'")[1].split(" ");
             assertThat(command).as("Thread.dump_to_file can crash the JVM (JDK-8364343)").doesNotContain("Thread.dump_to_file");
             command[0] = System.getProperty("java.home") + "/bin/" + command[0];
-            Process jcmd = new ProcessBuilder(command).redirectErrorStream(true).start();
-            assertThat(jcmd.inputReader().readAllAsString()).contains("CarrierReliefTest.spin(");
+            // This JVM is paused while it writes the dump, so it could not drain a pipe.
+            Path dump = directory.resolve("threads.txt");
+            new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(dump.toFile()).start().waitFor();
+            assertThat(dump).content().contains("CarrierReliefTest.spin(");
         } finally {
             log.detachAppender(appender);
         }
