@@ -16,7 +16,7 @@
     <!-- For testing that the sink can write every value that the CDC connector produces. -->
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-cdc</artifactId><scope>test</scope></dependency>
     <!-- For testing against a database other than PostgreSQL. -->
-    <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>2.3.232</version><scope>test</scope></dependency>
+    <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>2.6.260</version><scope>test</scope></dependency>
     <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite-jdbc.version}</version><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -19,7 +19,7 @@
       </exclusions>
     </dependency>
     <!-- The logging APIs of a worker, which write to the node's log. -->
-    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-to-slf4j</artifactId><version>2.25.4</version><optional>true</optional></dependency>
+    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-to-slf4j</artifactId><version>2.26.1</version><optional>true</optional></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>log4j-over-slf4j</artifactId><version>${slf4j.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>jcl-over-slf4j</artifactId><version>${slf4j.version}</version><optional>true</optional></dependency>
   </dependencies>

@@ -9,7 +9,7 @@
     <!-- The web console's libraries, unmodified: templates (BSD-3-Clause), charts (MIT) and the SQL editor (MIT). -->
     <lit.version>3.3.2</lit.version>
     <uplot.version>1.6.30</uplot.version>
-    <codemirror.version>5.65.19</codemirror.version>
+    <codemirror.version>5.65.21</codemirror.version>
   </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-api</artifactId></dependency>

@@ -6,7 +6,7 @@
   <artifactId>millrace-s3</artifactId>
   <name>Millrace object store for S3</name>
   <properties>
-    <awssdk.version>2.59.7</awssdk.version>
+    <awssdk.version>2.61.10</awssdk.version>
   </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-api</artifactId><scope>provided</scope></dependency>

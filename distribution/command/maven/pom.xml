@@ -6,7 +6,7 @@
   <artifactId>millrace-maven</artifactId>
   <name>Millrace plugins from Maven repositories</name>
   <properties>
-    <mima.version>2.4.33</mima.version>
+    <mima.version>2.4.48</mima.version>
   </properties>
   <dependencies>
     <!-- Maven's own resolver, configured from the user's settings.xml (mirrors, proxies, credentials). -->

@@ -36,8 +36,8 @@
     <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite-jdbc.version}</version><scope>test</scope></dependency>
     <!-- The tests' drivers for MariaDB and MySQL. They are not shipped. -->
     <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><version>3.5.11</version><scope>test</scope></dependency>
-    <dependency><groupId>com.mysql</groupId><artifactId>mysql-connector-j</artifactId><version>9.1.0</version><scope>test</scope></dependency>
-    <dependency><groupId>org.testcontainers</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.mysql</groupId><artifactId>mysql-connector-j</artifactId><version>26.10.0</version><scope>test</scope></dependency>
+    <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-postgresql</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
@@ -62,7 +62,7 @@
                   <outputDirectory>${project.build.directory}/plugins/kafka-connect-transform-common</outputDirectory></artifactItem>
                 <artifactItem><groupId>com.github.jcustenborder.kafka.connect</groupId><artifactId>connect-utils</artifactId><version>0.3.148</version>
                   <outputDirectory>${project.build.directory}/plugins/kafka-connect-transform-common</outputDirectory></artifactItem>
-                <artifactItem><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.7.2-jre</version>
+                <artifactItem><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version>
                   <outputDirectory>${project.build.directory}/plugins/kafka-connect-transform-common</outputDirectory></artifactItem>
                 <artifactItem><groupId>io.debezium</groupId><artifactId>debezium-connector-postgres</artifactId><version>${debezium.version}</version>
                   <classifier>plugin</classifier><type>tar.gz</type></artifactItem>

@@ -33,7 +33,7 @@ final class PluginTemplate {
         words.put("@Name@", className(name));
         words.put("@version@", version);
         words.put("@kafka@", KAFKA);
-        words.put("@dependency-plugin@", "3.8.1");
+        words.put("@dependency-plugin@", "3.11.0");
     }
 
     private static String className(String name) {

@@ -3,24 +3,24 @@ package io.millrace.schemas.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.AbsoluteIri;
-import com.networknt.schema.JsonSchemaException;
-import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.OutputFormat;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaException;
 import com.networknt.schema.SchemaLocation;
-import com.networknt.schema.SchemaValidatorsConfig;
-import com.networknt.schema.SpecVersion;
-import com.networknt.schema.ValidationMessage;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.resource.InputStreamSource;
+import com.networknt.schema.resource.SchemaLoader;
 import io.millrace.schemas.format.InvalidDataException;
 import io.millrace.schemas.format.InvalidSchemaException;
 import io.millrace.schemas.format.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -30,20 +30,20 @@ import java.util.stream.Collectors;
 /** Validates JSON against a schema. It loads nothing but the schema's references and the meta-schemas. Thread-safe. */
 final class Validator {
 
-    /** The library maps the URL of a meta-schema to such a location in its jar. */
+    /** The path of a meta-schema's URL is also its location in the library's jar. */
     private static final Pattern META_SCHEMA =
-            Pattern.compile("classpath:(draft-0[467]/schema|draft/20[0-9-]+/(schema|meta/[a-z-]+))");
+            Pattern.compile("https?://json-schema\\.org/(draft-0[467]/schema|draft/20[0-9-]+/(schema|meta/[a-z-]+))#?");
 
-    private static final SchemaValidatorsConfig CONFIG = SchemaValidatorsConfig.builder()
+    private static final SchemaRegistryConfig CONFIG = SchemaRegistryConfig.builder()
             .formatAssertionsEnabled(false)
-            .preloadJsonSchema(false)
+            .preloadSchema(false)
             .locale(Locale.ENGLISH)
             .regularExpressionFactory(pattern -> text -> BoundedRegex.find(pattern, text))
             .build();
-    private static final Map<Draft, com.networknt.schema.JsonSchema> META_SCHEMAS = new ConcurrentHashMap<>();
+    private static final Map<Draft, Schema> META_SCHEMAS = new ConcurrentHashMap<>();
     private static final int MAX_MESSAGES = 3;
 
-    private final com.networknt.schema.JsonSchema schema;
+    private final Schema schema;
 
     Validator(JsonNode root, SchemaDocuments documents) {
         JsonNode copy = root.deepCopy();
@@ -52,9 +52,9 @@ final class Validator {
             object.remove("$schema");
         }
         try {
-            schema = factory(documents.draft(), documents::resource)
-                    .getSchema(SchemaLocation.of(SchemaDocuments.DEFAULT_BASE.toString()), copy, CONFIG);
-        } catch (JsonSchemaException e) {
+            schema = registry(documents.draft(), documents::resource)
+                    .getSchema(SchemaLocation.of(SchemaDocuments.DEFAULT_BASE.toString()), copy);
+        } catch (SchemaException e) {
             throw new InvalidDataException("the schema cannot validate data: " + e.getMessage(), e);
         }
     }
@@ -64,11 +64,7 @@ final class Validator {
         check(
                 META_SCHEMAS.computeIfAbsent(
                         draft,
-                        _ -> factory(draft, _ -> Optional.empty())
-                                .getSchema(
-                                        SchemaLocation.of(
-                                                draft.metaSchema() + (draft.ignoresSiblingsOfRef() ? "#" : "")),
-                                        CONFIG)),
+                        _ -> registry(draft, _ -> Optional.empty()).getSchema(SchemaLocation.of(dialectId(draft)))),
                 root);
     }
 
@@ -82,11 +78,11 @@ final class Validator {
         check(schema, value);
     }
 
-    private static void check(com.networknt.schema.JsonSchema schema, JsonNode value) {
-        Set<ValidationMessage> violations;
+    private static void check(Schema schema, JsonNode value) {
+        List<com.networknt.schema.Error> violations;
         try {
             violations = schema.validate(value);
-        } catch (JsonSchemaException | InvalidSchemaException e) {
+        } catch (SchemaException | InvalidSchemaException e) {
             throw new InvalidDataException("the schema cannot validate data: " + e.getMessage(), e);
         } catch (StackOverflowError _) {
             throw new InvalidDataException("the schema cannot validate data: a $ref leads back to itself");
@@ -94,22 +90,31 @@ final class Validator {
         if (!violations.isEmpty()) {
             throw new InvalidDataException(violations.stream()
                     .limit(MAX_MESSAGES)
-                    .map(violation -> violation.getMessage().replaceFirst("^: ", ""))
+                    .map(violation -> violation.toString().replaceFirst("^: ", ""))
                     .collect(Collectors.joining("; ")));
         }
     }
 
-    private static JsonSchemaFactory factory(Draft draft, Function<URI, Optional<JsonNode>> resources) {
-        return JsonSchemaFactory.getInstance(
-                SpecVersion.VersionFlag.valueOf(draft.name()),
-                factory -> factory.schemaLoaders(loaders -> loaders.add(location -> load(location, resources))));
+    private static SchemaRegistry registry(Draft draft, Function<URI, Optional<JsonNode>> resources) {
+        // The library's own loader would open any resource on the class path.
+        SchemaLoader loader = new SchemaLoader(List.of(), List.of()) {
+            @Override
+            public InputStreamSource getSchemaResource(AbsoluteIri location) {
+                return load(location, resources);
+            }
+        };
+        return SchemaRegistry.withDefaultDialectId(
+                dialectId(draft), registry -> registry.schemaLoader(loader).schemaRegistryConfig(CONFIG));
     }
 
-    /** Never returns null, which would let the library's own loaders open files and URLs. */
+    private static String dialectId(Draft draft) {
+        return draft.metaSchema() + (draft.ignoresSiblingsOfRef() ? "#" : "");
+    }
+
     private static InputStreamSource load(AbsoluteIri location, Function<URI, Optional<JsonNode>> resources) {
         Matcher metaSchema = META_SCHEMA.matcher(location.toString());
         if (metaSchema.matches()) {
-            return () -> JsonSchemaFactory.class.getResourceAsStream("/" + metaSchema.group(1));
+            return () -> Schema.class.getResourceAsStream("/" + metaSchema.group(1));
         }
         return () -> new ByteArrayInputStream(Json.bytes(resources
                 .apply(URI.create(location.toString()))

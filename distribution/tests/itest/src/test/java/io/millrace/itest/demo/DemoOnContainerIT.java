@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.DockerClientFactory;
-import org.testcontainers.containers.PostgreSQLContainer;
+import org.testcontainers.postgresql.PostgreSQLContainer;
 
 /** The demo against somebody else's server: a PostgreSQL in a container. Skipped where there is no container engine. */
 @Tag(Suite.COMPAT)
@@ -23,7 +23,7 @@ class DemoOnContainerIT {
     @Test
     void ordersOfAnExistingServerAreCountedExactlyOnce() throws InterruptedException {
         assumeTrue(DockerClientFactory.instance().isDockerAvailable(), "a PostgreSQL in a container is not tested: there is no container engine");
-        try (PostgreSQLContainer<?> postgres = new PostgreSQLContainer<>("postgres:18").withCommand("postgres", "-c", "wal_level=logical")) {
+        try (PostgreSQLContainer postgres = new PostgreSQLContainer("postgres:18").withCommand("postgres", "-c", "wal_level=logical")) {
             postgres.start();
             String url = "postgresql://%s:%s@%s:%d/%s".formatted(postgres.getUsername(), postgres.getPassword(), postgres.getHost(),
                     postgres.getFirstMappedPort(), postgres.getDatabaseName());
