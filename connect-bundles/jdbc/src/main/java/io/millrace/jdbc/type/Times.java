@@ -44,7 +44,7 @@ final class Times {
         long value = number.longValue();
         return switch (type) {
             case "date" -> {
-                require(value <= LAST_DAY && value >= Infinity.POSITIVE.day(), number, "days since 1970", type);
+                require((value <= LAST_DAY && value >= Infinity.POSITIVE.day()) || Infinity.ofDay(value) != null, number, "days since 1970", type);
                 yield LocalDate.ofEpochDay(value);
             }
             case "time without time zone", "time with time zone" -> {

@@ -166,7 +166,7 @@ final class ColumnDecoder {
 
     private static LocalDate date(JsonParser in) throws IOException {
         int day = (Integer) ScalarType.INTEGER.readNonNull(in);
-        if (day < FIRST_DAY) {
+        if (day < FIRST_DAY || Infinity.ofDay(day) != null) {
             throw ScalarType.DATE.doesNotFit("infinity");
         }
         return LocalDate.ofEpochDay(day);

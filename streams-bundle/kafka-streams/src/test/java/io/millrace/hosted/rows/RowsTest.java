@@ -123,6 +123,7 @@ class RowsTest {
                 arguments(micros, 9_223_372_036_825_200_000L, Local.class, "infinity does not fit"),
                 arguments(micros, -9_223_372_036_832_400_000L, Local.class, "infinity does not fit"),
                 arguments(debezium(SchemaBuilder.int32(), "Date"), -2_147_472_692, Day.class, "infinity does not fit"),
+                arguments(debezium(SchemaBuilder.int32(), "Date"), 2_146_033_979, Day.class, "infinity does not fit"),
                 arguments(debezium(SchemaBuilder.string(), "ZonedTimestamp"), "infinity", Moment.class, "infinity"),
                 arguments(debezium(SchemaBuilder.int64(), "MicroTime"), 86_400_000_000L, Clock.class, "PT24H"));
     }

@@ -97,18 +97,18 @@ public final class ConnectTypes {
             case DATE -> date(number.longValueExact());
             case TIME, MICRO_TIME, NANO_TIME ->
                 time(TimeUnit.of(logical.type().unit()).toMicros(number.longValueExact()));
-            case TIMESTAMP -> timestamp(Math.multiplyExact(number.longValueExact(), 1000), 1);
-            case MICRO_TIMESTAMP -> timestamp(number.longValueExact(), 1);
-            case NANO_TIMESTAMP -> timestamp(number.longValueExact(), 1000);
+            case TIMESTAMP, MICRO_TIMESTAMP, NANO_TIMESTAMP -> timestamp(logical.type(), number.longValueExact());
             default -> number;
         };
     }
 
     private static long date(long day) {
-        if (day == Infinity.POSITIVE.day()) {
-            return DateTimes.INFINITY;
-        }
-        return day == Infinity.NEGATIVE.day() ? DateTimes.MINUS_INFINITY : DateTimes.checkDate(day);
+        Infinity infinity = Infinity.ofDay(day);
+        return infinity != null ? infinite(infinity) : DateTimes.checkDate(day);
+    }
+
+    private static long infinite(Infinity infinity) {
+        return infinity.equals(Infinity.POSITIVE) ? DateTimes.INFINITY : DateTimes.MINUS_INFINITY;
     }
 
     private static long time(long micros) {
@@ -118,11 +118,15 @@ public final class ConnectTypes {
         return micros;
     }
 
-    private static long timestamp(long value, long divisor) {
-        if (value == Infinity.POSITIVE.micros() || value == Infinity.NEGATIVE.micros()) {
-            return value > 0 ? DateTimes.INFINITY : DateTimes.MINUS_INFINITY;
+    private static long timestamp(ColumnType type, long value) {
+        if (type == ColumnType.NANO_TIMESTAMP && value != Long.MAX_VALUE && value != Long.MIN_VALUE) {
+            return Math.floorDiv(value, 1000);
         }
-        return DateTimes.checkTimestamp(Math.floorDiv(value, divisor));
+        int microsPerUnit = type == ColumnType.TIMESTAMP ? 1000 : 1;
+        Infinity infinity = Infinity.ofSecond(Math.floorDiv(value, 1_000_000 / microsPerUnit));
+        return infinity != null
+                ? infinite(infinity)
+                : DateTimes.checkTimestamp(Math.multiplyExact(value, microsPerUnit));
     }
 
     /** Reads the header {@code millrace.types} or {@code millrace.values}. */

@@ -34,6 +34,21 @@ class ConnectTypesTest {
         assertThat(TextFormat.format(type, value, ZoneOffset.UTC)).isEqualTo(text);
     }
 
+    /** The values are those that Debezium 3.8 writes. */
+    @ParameterizedTest
+    @CsvSource({
+        "Date, 2146033979, date, infinity",
+        "Timestamp, 9223372036825200000, timestamp, infinity",
+        "Timestamp, -9223372036832400000, timestamp, -infinity",
+        "MicroTimestamp, 9223372036854775807, timestamp, infinity",
+        "MicroTimestamp, -9223372036854775808, timestamp, -infinity",
+        "NanoTimestamp, 9223372036854775807, timestamp, infinity",
+        "NanoTimestamp, -9223372036854775808, timestamp, -infinity"
+    })
+    void theInfinityOfALaterDebeziumReadsAsInfinity(String encoding, String json, String typeName, String text) {
+        aCapturedValueReadsAsItsSource(encoding, json, typeName, text);
+    }
+
     @Test
     void onlyDurationsBitsAndHexAreReadAsTheirPlainTypes() {
         assertThat(ColumnType.values())
