@@ -31,6 +31,10 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - if: matrix.suite == 'compat'
+        uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - if: contains(fromJSON('["e2e", "faults", "compat", "oldest"]'), matrix.suite)
         uses: mamba-org/setup-micromamba@v2
       # As root, for the tests that mount disks and create networks. Nodes under test look for their JDK on PATH.
