@@ -31,10 +31,10 @@
       <activation><property><name>it.test</name></property></activation>
       <properties>
         <hamcrest.version>3.0</hamcrest.version>
-        <mockito.version>5.20.0</mockito.version>
-        <byte-buddy-agent.version>1.17.7</byte-buddy-agent.version>
-        <objenesis.version>3.3</objenesis.version>
-        <log4j.version>2.25.4</log4j.version>
+        <mockito.version>5.25.0</mockito.version>
+        <byte-buddy-agent.version>1.18.18</byte-buddy-agent.version>
+        <objenesis.version>3.7</objenesis.version>
+        <log4j.version>2.26.1</log4j.version>
       </properties>
       <build>
         <plugins>

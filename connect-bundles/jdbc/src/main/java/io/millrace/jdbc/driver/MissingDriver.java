@@ -7,10 +7,10 @@ final class MissingDriver {
 
     /** The drivers' Maven coordinates, by JDBC subprotocol. */
     private static final Map<String, String> DRIVERS = Map.ofEntries(
-            Map.entry("mariadb", "org.mariadb.jdbc:mariadb-java-client:3.5.11"),
-            Map.entry("mysql", "com.mysql:mysql-connector-j:9.4.0"),
-            Map.entry("sqlite", "org.xerial:sqlite-jdbc:3.53.4.0"),
-            Map.entry("h2", "com.h2database:h2:2.3.232"),
+            Map.entry("mariadb", "org.mariadb.jdbc:mariadb-java-client:4.0.0"),
+            Map.entry("mysql", "com.mysql:mysql-connector-j:26.10.0"),
+            Map.entry("sqlite", "org.xerial:sqlite-jdbc:3.55.0.0"),
+            Map.entry("h2", "com.h2database:h2:2.6.260"),
             Map.entry("oracle", "com.oracle.database.jdbc:ojdbc17:VERSION"),
             Map.entry("sqlserver", "com.microsoft.sqlserver:mssql-jdbc:VERSION"),
             Map.entry("db2", "com.ibm.db2:jcc:VERSION"),

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Works around a leak in Felix 7.0.5. Its service registry keeps a bundle's usage count, even at zero, until the
+ * Works around a leak in Felix 8.1.0. Its service registry keeps a bundle's usage count, even at zero, until the
  * service is unregistered. The platform's services stay, and so would every plugin version that has used one.
  */
 public final class ServiceUsageCounts {
