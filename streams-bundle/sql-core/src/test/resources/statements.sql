@@ -175,3 +175,24 @@ select (date '2024-01-01', interval '1 mon') overlaps (date '2024-01-31', date '
 select percentile_cont(0.4) within group (order by took), percentile_cont(array[0, 0.9, null]) within group (order by took), percentile_cont(array[0.3, 1]) within group (order by x), percentile_disc(array[0.5, 1]) within group (order by id), any_value(1) from pairs
 select corr(y, x)::real, covar_pop(y, x)::real, covar_samp(y, x)::real, regr_count(y, x), regr_avgx(y, x), regr_avgy(y, x), regr_slope(y, x)::real, regr_intercept(y, x)::real, regr_r2(y, x)::real, regr_sxx(y, x)::real, regr_sxy(y, x)::real, regr_syy(y, x)::real from pairs group by rollup (y) order by y
 select corr(y, x) over w::real, regr_count(y, x) over w from pairs window w as (order by id rows 2 preceding) order by id
+select (E' \t\n\x0b\f\r' || 't' || E' \t\n\x0b\f\r')::bool::text, (E' \t\n\x0b\f\r' || '1' || E' \t\n\x0b\f\r')::int4::text, (E' \t\n\x0b\f\r' || '1.5' || E' \t\n\x0b\f\r')::numeric::text, (E' \t\n\x0b\f\r' || '1.5' || E' \t\n\x0b\f\r')::float8::text, (E' \t\n\x0b\f\r' || 'inf' || E' \t\n\x0b\f\r')::float8::text, (E' \t\n\x0b\f\r' || '2024-01-02' || E' \t\n\x0b\f\r')::date::text, (E' \t\n\x0b\f\r' || 'infinity' || E' \t\n\x0b\f\r')::date::text, (E' \t\n\x0b\f\r' || '01:02' || E' \t\n\x0b\f\r')::time::text, (E' \t\n\x0b\f\r' || '1 day' || E' \t\n\x0b\f\r')::interval::text, (E' \t\n\x0b\f\r' || '{1}' || E' \t\n\x0b\f\r')::int4[]::text
+select (chr(28) || 't')::bool
+select (chr(28) || '1')::int4
+select (chr(28) || '1.5')::numeric
+select (chr(28) || '1.5')::float8
+select (chr(28) || 'inf')::float8
+select (chr(28) || '2024-01-02')::date
+select (chr(28) || 'infinity')::date
+select (chr(28) || '01:02')::time
+select (chr(28) || '1 day')::interval
+select (chr(28) || '{1}')::int4[]
+select ('t' || chr(2))::bool
+select ('1' || chr(2))::int4
+select ('1.5' || chr(2))::numeric
+select ('1.5' || chr(2))::float8
+select ('inf' || chr(2))::float8
+select ('2024-01-02' || chr(2))::date
+select ('infinity' || chr(2))::date
+select ('01:02' || chr(2))::time
+select ('1 day' || chr(2))::interval
+select ('{1}' || chr(2))::int4[]

@@ -16,7 +16,7 @@ final class ArrayText {
     }
 
     static List<Object> parse(String text, Function<String, Object> parser) {
-        ArrayText reader = new ArrayText(text.trim());
+        ArrayText reader = new ArrayText(Whitespace.trim(text));
         if (reader.text.startsWith("[")) {
             throw SqlException.unsupported("an array with explicit bounds");
         }
@@ -56,7 +56,7 @@ final class ArrayText {
             escaped |= escape;
             at += escape ? 1 : 0;
             out.append(peek());
-            if (quoted || escape || !isSpace(peek())) {
+            if (quoted || escape || !Whitespace.isSpace(peek())) {
                 length = out.length();
             }
             at++;
@@ -78,13 +78,9 @@ final class ArrayText {
     }
 
     private void skipSpace() {
-        while (isSpace(peek())) {
+        while (Whitespace.isSpace(peek())) {
             at++;
         }
-    }
-
-    private static boolean isSpace(int c) {
-        return c == ' ' || (c >= '\t' && c <= '\r');
     }
 
     private SqlException malformed() {
@@ -103,7 +99,7 @@ final class ArrayText {
     private static String quote(String element) {
         boolean plain = !element.isEmpty()
                 && !element.equalsIgnoreCase("null")
-                && element.chars().noneMatch(c -> isSpace(c) || "{},\"\\".indexOf(c) >= 0);
+                && element.chars().noneMatch(c -> Whitespace.isSpace(c) || "{},\"\\".indexOf(c) >= 0);
         return plain ? element : '"' + element.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 }

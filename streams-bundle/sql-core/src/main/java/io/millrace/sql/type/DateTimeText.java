@@ -58,7 +58,7 @@ public final class DateTimeText {
     }
 
     private static Long special(String text) {
-        return switch (text.strip().toLowerCase(Locale.ROOT)) {
+        return switch (Whitespace.trim(text).toLowerCase(Locale.ROOT)) {
             case "epoch" -> 0L;
             case "infinity", "+infinity" -> DateTimes.INFINITY;
             case "-infinity" -> DateTimes.MINUS_INFINITY;
@@ -67,7 +67,7 @@ public final class DateTimeText {
     }
 
     private static Matcher match(Pattern pattern, String text, String type) {
-        Matcher match = pattern.matcher(text.strip());
+        Matcher match = pattern.matcher(Whitespace.trim(text));
         if (text.length() > 128 || !match.matches()) {
             throw SqlState.INVALID_DATETIME_FORMAT.error("invalid input syntax for type " + type + ": \"" + text
                     + "\"; use ISO 8601, as in 2024-01-31 13:30:00");

@@ -71,11 +71,11 @@ public final class IntervalText {
             }
             return result();
         }
-        String rest =
-                SPACE_AFTER_SIGN.matcher(text.strip().toLowerCase(Locale.ROOT)).replaceAll("$1");
+        String rest = SPACE_AFTER_SIGN
+                .matcher(Whitespace.trim(text).toLowerCase(Locale.ROOT))
+                .replaceAll("$1");
         boolean ago = rest.endsWith(" ago");
-        rest = rest.substring(rest.startsWith("@") ? 1 : 0, rest.length() - (ago ? 4 : 0))
-                .strip();
+        rest = Whitespace.trim(rest.substring(rest.startsWith("@") ? 1 : 0, rest.length() - (ago ? 4 : 0)));
         do {
             rest = rest.substring(field(rest));
         } while (!rest.isEmpty());

@@ -55,7 +55,7 @@ public final class Numbers {
     }
 
     static long parseInteger(String text, Kind kind) {
-        String digits = text.trim();
+        String digits = Whitespace.trim(text);
         if (!INTEGER.matcher(digits).matches()) {
             throw TextFormat.invalid(SqlType.of(kind), text);
         }
@@ -67,7 +67,7 @@ public final class Numbers {
     }
 
     public static BigDecimal parseNumeric(String text) {
-        Matcher match = DECIMAL.matcher(text.trim());
+        Matcher match = DECIMAL.matcher(Whitespace.trim(text));
         if (!match.matches()) {
             throw special(text) != null
                     ? SqlException.unsupported("NaN or infinity as a numeric")
@@ -81,7 +81,7 @@ public final class Numbers {
 
     /** Returns a {@code Float} or a {@code Double}. */
     public static Object parseFloat(String text, Kind kind) {
-        Matcher match = DECIMAL.matcher(text.trim());
+        Matcher match = DECIMAL.matcher(Whitespace.trim(text));
         Double value = match.matches()
                 ? Double.valueOf(
                         kind == Kind.FLOAT4 ? Float.parseFloat(match.group()) : Double.parseDouble(match.group()))
@@ -97,7 +97,7 @@ public final class Numbers {
     }
 
     private static Double special(String text) {
-        return switch (text.trim().toLowerCase(Locale.ROOT)) {
+        return switch (Whitespace.trim(text).toLowerCase(Locale.ROOT)) {
             case "nan" -> Double.NaN;
             case "inf", "+inf", "infinity", "+infinity" -> Double.POSITIVE_INFINITY;
             case "-inf", "-infinity" -> Double.NEGATIVE_INFINITY;

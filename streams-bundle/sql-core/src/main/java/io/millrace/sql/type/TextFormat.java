@@ -30,7 +30,7 @@ public final class TextFormat {
      */
     public static Object parse(SqlType type, String text, ZoneId zone) {
         if (type.isVector()) {
-            return parse(type.element().arrayOf(), "{" + text.strip().replaceAll("\\s+", ",") + "}", zone);
+            return parse(type.element().arrayOf(), "{" + Whitespace.trim(text).replaceAll("\\s+", ",") + "}", zone);
         }
         if (type.array()) {
             return ArrayText.parse(text, element -> parse(type.element(), element, zone));
@@ -85,7 +85,7 @@ public final class TextFormat {
     }
 
     private static boolean parseBoolean(String text) {
-        return switch (text.trim().toLowerCase(Locale.ROOT)) {
+        return switch (Whitespace.trim(text).toLowerCase(Locale.ROOT)) {
             case "t", "tr", "tru", "true", "y", "ye", "yes", "on", "1" -> true;
             case "f", "fa", "fal", "fals", "false", "n", "no", "of", "off", "0" -> false;
             default -> throw invalid(SqlType.BOOL, text);
