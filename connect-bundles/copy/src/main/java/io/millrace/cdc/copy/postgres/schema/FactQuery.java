@@ -115,7 +115,8 @@ final class FactQuery {
           UNION ALL SELECT 1259, attrelid, attname, v.* FROM a, LATERAL (VALUES (NULL, concat(type, attfdwoptions)), ('position', attnum::text), ('NOT NULL', nullif(attnotnull, false)::text),
             ('identity', CASE WHEN NOT relispartition THEN CASE attidentity WHEN 'a' THEN 'always' WHEN 'd' THEN 'by default' END END),
             ('storage', storage), ('compression', compression), ('statistics target', nullif(attstattarget, -1)::text)
-            UNION ALL SELECT 'parameter ' || option_name, option_value FROM pg_options_to_table(attoptions)) v WHERE relkind IN ('r', 'p', 'f')
+            UNION ALL SELECT 'parameter ' || option_name, option_value FROM pg_options_to_table(attoptions)
+              WHERE option_name <> 'pg_attver' /* the server's own version of the column */) v WHERE relkind IN ('r', 'p', 'f')
           UNION ALL SELECT 1259, conrelid, attname, v.* FROM pg_constraint JOIN pg_attribute ON (attrelid, attnum) = (conrelid, conkey[1]),
             LATERAL (VALUES ('name of NOT NULL', conname::text), ('validity of NOT NULL', CASE WHEN NOT convalidated THEN 'not validated' END)) v WHERE contype = 'n' AND conrelid >= 16384
           UNION ALL SELECT 1259, seqrelid, NULL, 'definition', format('%s from %s to %s by %s, start %s, cache %s, cycle %s',

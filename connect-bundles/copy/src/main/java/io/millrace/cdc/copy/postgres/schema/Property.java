@@ -63,6 +63,7 @@ record Property(int object, String column, String name, String set, String reset
             'SET STORAGE ' || ('{PLAIN,EXTERNAL,MAIN,EXTENDED}'::text[])[strpos('pemx', typstorage::text)]),
           ('compression', 'SET COMPRESSION ' || CASE compression WHEN 'p' THEN 'pglz' WHEN 'l' THEN 'lz4' END, 'SET COMPRESSION DEFAULT')
           UNION ALL SELECT 'parameter ' || option_name, format('SET (%s = %L)', option_name, option_value), format('RESET (%s)', option_name) FROM pg_options_to_table(attoptions)
+            WHERE option_name <> 'pg_attver' /* the server's own version of the column */
           ) v(name, set, reset) WHERE set IS NOT NULL AND (relkind IN ('r', 'p') OR name = 'statistics target')
         UNION ALL SELECT 3, place, attname, 'inheritance', format('UPDATE pg_attribute SET attislocal = false WHERE attrelid = %L::regclass AND attname = %L AND attinhcount > 0', ident, attname),
           NULL, NULL, 'binds' FROM a WHERE NOT attislocal AND NOT relispartition
