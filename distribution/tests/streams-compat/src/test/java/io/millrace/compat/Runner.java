@@ -24,6 +24,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
 /** Runs Kafka's tests, and writes one {@link Result} per line. */
 final class Runner implements TestExecutionListener {
 
+    /** Stops its application as soon as it runs, so the engine processes a record only by chance. */
+    private static final String STARTUP_ONLY = "shouldGetToRunningWithWindowedTableInFKJ";
+
     private final PrintStream results;
 
     private final Runnable collectEvidence;
@@ -87,7 +90,9 @@ final class Runner implements TestExecutionListener {
             failure.printStackTrace();
             write(test, Outcome.FAILED, test.getDisplayName() + ": " + failure);
         } else if (test.isTest()) {
-            boolean passed = result.getStatus() == Status.SUCCESSFUL && Evidence.hasEngineRun();
+            boolean passed = result.getStatus() == Status.SUCCESSFUL
+                    && Evidence.hasEngineRun()
+                    && !test.getUniqueId().contains(STARTUP_ONLY);
             write(test, passed ? Outcome.PASSED : Outcome.NOT_REACHED, "");
         }
         Evidence.reset();
