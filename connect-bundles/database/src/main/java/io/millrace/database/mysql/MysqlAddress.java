@@ -55,6 +55,6 @@ public record MysqlAddress(DatabaseUrl url, String sslMode) {
             }
         }
         throw new SQLException("MariaDB and MySQL need a driver (LGPL); run: millrace plugin install"
-                + " mvn:org.mariadb.jdbc:mariadb-java-client:4.0.0");
+                + " mvn:org.mariadb.jdbc:mariadb-java-client:3.5.11");
     }
 }

@@ -7,7 +7,7 @@ final class MissingDriver {
 
     /** The drivers' Maven coordinates, by JDBC subprotocol. */
     private static final Map<String, String> DRIVERS = Map.ofEntries(
-            Map.entry("mariadb", "org.mariadb.jdbc:mariadb-java-client:4.0.0"),
+            Map.entry("mariadb", "org.mariadb.jdbc:mariadb-java-client:3.5.11"),
             Map.entry("mysql", "com.mysql:mysql-connector-j:26.10.0"),
             Map.entry("sqlite", "org.xerial:sqlite-jdbc:3.55.0.0"),
             Map.entry("h2", "com.h2database:h2:2.6.260"),
