@@ -61,7 +61,7 @@ final class DumpedDefinitions {
                 CatalogObject object = inventory.containing(item.id());
                 // A base type's input function creates its shell.
                 if (object != null && !object.implicit() && !item.kind().equals("SHELL TYPE")) {
-                    statements.merge(object.id(), item.statements(), String::concat);
+                    statements.merge(object.id(), ColumnVersions.remove(item), String::concat);
                 }
             }
         } catch (IOException e) {
