@@ -19,12 +19,14 @@ final class ServerDumps {
 
     private ServerDumps() {}
 
-    /** Leaves out the copy's own tables, and the comments and keys that differ between any two dumps. */
+    /** Leaves out the copy's own tables, and the comments, keys and column versions that differ between any two dumps. */
     static String schema(CopiedDatabase database) throws IOException, InterruptedException {
         return (database.isPostgres()
                         ? dump(database, "--schema-only")
                         : dump(database, "--no-data", "--routines", "--triggers", "--events"))
                 .map(line -> line.replace("`" + database.name() + "`", "`database`"))
+                .filter(line -> !line.matches("ALTER .* SET \\(pg_attver=\\d+\\);"))
+                .map(line -> line.replaceFirst("pg_attver=\\d+, |, pg_attver=\\d+", ""))
                 .collect(Collectors.joining("\n"));
     }
 
