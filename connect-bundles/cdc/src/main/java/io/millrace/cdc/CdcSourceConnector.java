@@ -2,6 +2,7 @@ package io.millrace.cdc;
 
 import io.debezium.connector.postgresql.PostgresConnector;
 import io.millrace.api.capture.CaptureOwner;
+import io.millrace.cdc.type.ReleasedForms;
 import io.millrace.database.plugin.Cluster;
 import io.millrace.database.plugin.Drivers;
 import java.util.ArrayList;
@@ -166,6 +167,6 @@ public final class CdcSourceConnector extends SourceConnector {
 
     @Override
     public String version() {
-        return debezium.version();
+        return ReleasedForms.VERSION;
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.cdc.owned.OwnedCapture;
 import io.millrace.cdc.stream.LowLatencyTask;
 import io.millrace.cdc.stream.TableTopics;
 import io.millrace.cdc.type.ColumnConverter;
+import io.millrace.cdc.type.ReleasedForms;
 import io.millrace.cdc.type.RowRecords;
 import io.millrace.cdc.type.TypeRegistryConnections;
 import io.millrace.database.plugin.Drivers;
@@ -322,6 +323,6 @@ public final class CdcSourceTask extends SourceTask {
 
     @Override
     public String version() {
-        return debezium.version();
+        return ReleasedForms.VERSION;
     }
 }

@@ -37,13 +37,15 @@ class ReplacedClassesTest {
     /** The SHA-256 of each original's class file, followed by the files of its nested classes in name order. */
     private static final Map<String, String> PORTED = Map.of(
             "io/debezium/connector/base/ChangeEventQueue",
-            "f5fbf297c8514d1ec20922038960098b24135fa3ea56b7b07416ab8ffd0c730b",
+            "320534010c93e6fe6478b8451f4d270a20c9c349ec6c4fd4f717bd6428bbdf45",
             "io/debezium/connector/postgresql/PostgresChangeEventSourceFactory",
             "f38fa8fe131b5926133fc0cce2ec215ccffcebb04cf3e3fefb0d3c9d46e820d7",
+            "io/debezium/connector/postgresql/PostgresErrorHandler",
+            "e0d8f8d27b1a977ae956946a9e8e600d5f9d7502cc65aa077c9f165234dbfdb6",
             "io/debezium/metrics/stats/MeasurementCollector",
             "3910e35e083d06bd79b3b77c13c7426781f0351bba9117e9eaa5097301e0400f",
             "io/debezium/pipeline/meters/CommonEventMeter",
-            "c5853f547cf9ae150a173629086ecadd6c40644479b807c3fa8172ec0f0664c5",
+            "a8e1994ceced2195e9f68c644ff00bc44ea728c4e03011c4c6bd4ec93c4dad76",
             "io/debezium/relational/SnapshotChangeRecordEmitter",
             "62b378a92f0cc6e1674ebfbddf9904844fe946f1cea6044b7c3452aec9b4836c");
 
@@ -51,6 +53,8 @@ class ReplacedClassesTest {
     private static final Map<String, Set<String>> OMITTED = Map.of(
             "io/debezium/connector/base/ChangeEventQueue",
             Set.of("doEnqueue"),
+            "io/debezium/connector/postgresql/PostgresErrorHandler",
+            Set.of("isRetriable"),
             "io/debezium/pipeline/meters/CommonEventMeter",
             Set.of(
                     "lastEventTimestamp",
@@ -58,6 +62,7 @@ class ReplacedClassesTest {
                     "totalNumberOfCreateEventsSeen",
                     "totalNumberOfDeleteEventsSeen",
                     "totalNumberOfEventsSeen",
+                    "totalNumberOfReadEventsSeen",
                     "totalNumberOfUpdateEventsSeen"));
 
     private static final Map<String, ClassModel> OURS = new TreeMap<>();

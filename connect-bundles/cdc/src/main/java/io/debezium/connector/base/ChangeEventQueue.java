@@ -83,6 +83,14 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
             return this;
         }
 
+        /** This queue does not hold events back to collect a batch. */
+        public Builder<T> pollDispatchInterval(Duration interval) {
+            if (interval != null && interval.isPositive()) {
+                throw new IllegalArgumentException("poll.dispatch.interval.ms is not supported; remove it");
+            }
+            return this;
+        }
+
         public Builder<T> maxQueueSize(int events) {
             maxQueueSize = events;
             return this;

@@ -103,6 +103,11 @@ public final class CommonEventMeter implements CommonEventMetricsMXBean {
     }
 
     @Override
+    public long getTotalNumberOfReadEventsSeen() {
+        return kinds.get(Operation.READ).sum();
+    }
+
+    @Override
     public long getNumberOfEventsFiltered() {
         return filtered.sum();
     }

@@ -2,8 +2,8 @@ package io.millrace.cdc.binlog;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.debezium.connector.postgresql.PostgresConnector;
 import io.millrace.api.plugin.PluginScope;
+import io.millrace.cdc.type.ReleasedForms;
 import io.millrace.database.plugin.Cluster;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -216,6 +216,6 @@ public final class BinlogSourceConnector extends SourceConnector {
 
     @Override
     public String version() {
-        return new PostgresConnector().version();
+        return ReleasedForms.VERSION;
     }
 }

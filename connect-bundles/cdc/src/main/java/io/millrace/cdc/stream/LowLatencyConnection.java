@@ -80,6 +80,11 @@ final class LowLatencyConnection implements ReplicationConnection {
     }
 
     @Override
+    public boolean isOffsetSlotMismatchDetected() {
+        return connection.isOffsetSlotMismatchDetected();
+    }
+
+    @Override
     public void reconnect() throws SQLException {
         connection.reconnect();
     }

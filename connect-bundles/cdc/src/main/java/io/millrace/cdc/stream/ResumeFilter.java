@@ -28,12 +28,17 @@ final class ResumeFilter extends WalPositionLocator {
     }
 
     @Override
-    public boolean skipMessage(Lsn lsn) {
+    public boolean skipProcessedLogicalMessage(Lsn lsn) {
+        return locator.skipProcessedLogicalMessage(lsn);
+    }
+
+    @Override
+    public boolean skipMessage(Lsn lsn, boolean isRowChange) {
         if (searching) {
             received.add(lsn);
         }
         try {
-            boolean skip = locator.skipMessage(lsn);
+            boolean skip = locator.skipMessage(lsn, isRowChange);
             if (!skip && !searching && !received.isEmpty()) {
                 received.clear();
             }

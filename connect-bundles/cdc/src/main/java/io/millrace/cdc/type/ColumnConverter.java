@@ -87,9 +87,10 @@ public final class ColumnConverter implements CustomConverter<SchemaBuilder, Rel
 
     private void registerForm(RelationalColumn given, ConverterRegistration<SchemaBuilder> registration) {
         boolean hex = given.nativeType() == PgOid.BYTEA && config.binaryHandlingMode() == BinaryHandlingMode.HEX;
-        if (lacksPlaceholder(given) || given.nativeType() == PgOid.DATE || given.nativeType() == PgOid.NUMERIC || types.get(given.nativeType()).isArrayType()) {
+        if (lacksPlaceholder(given) || given.nativeType() == PgOid.DATE || given.nativeType() == PgOid.TIMESTAMP
+                || given.nativeType() == PgOid.NUMERIC || types.get(given.nativeType()).isArrayType()) {
             Column column = column(given);
-            SchemaBuilder schema = debezium.schemaBuilder(column);
+            SchemaBuilder schema = ReleasedForms.schema(debezium.schemaBuilder(column));
             registration.register(hex ? schema.name(ColumnType.HEX.schemaName()) : schema, new ColumnForm(debezium, column, schema, given.defaultValue(), config.getUnavailableValuePlaceholder()));
         }
     }

@@ -68,7 +68,7 @@ final class ColumnForm implements Converter {
         if (form == null) {
             // Debezium goes on building the schema after the registration: comment, default, and whether it may be null.
             schema = builder.build();
-            form = debezium.converter(column, new Field(column.name(), 0, schema));
+            form = ReleasedForms.converter(schema, debezium.converter(column, new Field(column.name(), 0, schema)));
         }
         if (value == null) {
             // Of a deleted row the log has the key alone. Debezium has a zero for each column that may not be NULL; that of a sparse vector does not fit its schema.

@@ -1,0 +1,34 @@
+package io.debezium.connector.postgresql;
+
+import io.debezium.connector.base.ChangeEventQueue;
+import io.debezium.pipeline.ErrorHandler;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.Set;
+
+/**
+ * Retries every error of the server or the network. Replaces Debezium's class of this name: a bundle's own classes take
+ * precedence over those of its embedded jars.
+ *
+ * <p>The original fails the task after a rejected login or an invalidated slot. A login may be rejected only while a
+ * password is rotated, and {@code on.slot.lost} decides at the reconnect what follows the loss of a slot.
+ */
+public final class PostgresErrorHandler extends ErrorHandler {
+
+    public PostgresErrorHandler(PostgresConnectorConfig config, ChangeEventQueue<?> queue, ErrorHandler replaced) {
+        super(PostgresConnector.class, config, queue, replaced);
+    }
+
+    public static boolean isPermanentError(Throwable failure) {
+        return false;
+    }
+
+    public static boolean isPrerequisiteStateError(Throwable failure) {
+        return false;
+    }
+
+    @Override
+    protected Set<Class<? extends Exception>> communicationExceptions() {
+        return Set.of(IOException.class, SQLException.class);
+    }
+}
