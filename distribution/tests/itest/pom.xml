@@ -66,9 +66,10 @@
                   <outputDirectory>${project.build.directory}/plugins/kafka-connect-transform-common</outputDirectory></artifactItem>
                 <artifactItem><groupId>io.debezium</groupId><artifactId>debezium-connector-postgres</artifactId><version>${debezium.version}</version>
                   <classifier>plugin</classifier><type>tar.gz</type></artifactItem>
-                <artifactItem><groupId>io.debezium</groupId><artifactId>debezium-connector-mysql</artifactId><version>${debezium.version}</version>
+                <!-- Older than the bundled Debezium, because users keep the plugins that they have installed. -->
+                <artifactItem><groupId>io.debezium</groupId><artifactId>debezium-connector-mysql</artifactId><version>3.6.1.Final</version>
                   <classifier>plugin</classifier><type>tar.gz</type></artifactItem>
-                <artifactItem><groupId>io.debezium</groupId><artifactId>debezium-connector-mariadb</artifactId><version>${debezium.version}</version></artifactItem>
+                <artifactItem><groupId>io.debezium</groupId><artifactId>debezium-connector-mariadb</artifactId><version>3.6.1.Final</version></artifactItem>
                 <artifactItem><groupId>org.mongodb.kafka</groupId><artifactId>mongo-kafka-connect</artifactId><version>2.0.1</version>
                   <classifier>all</classifier></artifactItem>
                 <artifactItem><groupId>org.apache.kafka</groupId><artifactId>connect-test-plugins</artifactId><version>${kafka.api.version}</version></artifactItem>

@@ -30,6 +30,7 @@ class ReleasedFormsIT {
         "adaptive, timestamp, 9223372036825200000, -9223372036832400000",
         "adaptive, timestamp(3), 9223372036825200, -9223372036832400",
         "connect, timestamp, 9223372036825200, -9223372036832400",
+        "nanoseconds, timestamp, 9223372036854775807, -9223372036854775808",
         "isostring, timestamp, +294247-01-10T04:00:25.2Z, -290308-12-21T19:59:27.6Z"
     })
     void infinityKeepsItsValueInKeysAndRows(String mode, String type, String positive, String negative)

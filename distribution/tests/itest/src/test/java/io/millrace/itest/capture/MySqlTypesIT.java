@@ -165,7 +165,7 @@ class MySqlTypesIT {
                     TIMEOUT,
                     "plugin",
                     "install",
-                    "mvn:io.debezium:debezium-connector-mariadb:3.6.1.Final",
+                    "mvn:io.debezium:debezium-connector-mariadb:3.8.0.Final",
                     "--data",
                     directory.resolve("data").toString());
             assertThat(installed.output()).contains("ACTIVE");
