@@ -59,7 +59,8 @@
     <hash4j.version>0.32.0</hash4j.version>
     <yammer-metrics.version>2.2.0</yammer-metrics.version>
     <zstd.version>1.6.0-3</zstd.version>
-    <debezium.version>3.8.0.Final</debezium.version>
+    <!-- 3.8 changes a released default; see CONTRIBUTING.md. -->
+    <debezium.version>3.7.1.Final</debezium.version>
     <postgresql.version>42.7.15</postgresql.version>
     <!-- Only for tests: users install the drivers of their databases. -->
     <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>

@@ -15,7 +15,7 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
     <dependency>
-      <groupId>io.debezium</groupId><artifactId>mysql-binlog-connector-java</artifactId><version>0.42.1</version>
+      <groupId>io.debezium</groupId><artifactId>mysql-binlog-connector-java</artifactId><version>0.41.5</version>
       <exclusions><exclusion><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><scope>provided</scope></dependency>

@@ -41,13 +41,15 @@ class ReplacedClassesTest {
             "io/debezium/connector/postgresql/PostgresChangeEventSourceFactory",
             "f38fa8fe131b5926133fc0cce2ec215ccffcebb04cf3e3fefb0d3c9d46e820d7",
             "io/debezium/connector/postgresql/PostgresErrorHandler",
-            "e0d8f8d27b1a977ae956946a9e8e600d5f9d7502cc65aa077c9f165234dbfdb6",
+            "dd32ce650fa5eb55771b59242a65cb148c2a6428e349e7c3d9849d42c7ff3e0f",
             "io/debezium/metrics/stats/MeasurementCollector",
             "3910e35e083d06bd79b3b77c13c7426781f0351bba9117e9eaa5097301e0400f",
             "io/debezium/pipeline/meters/CommonEventMeter",
             "a8e1994ceced2195e9f68c644ff00bc44ea728c4e03011c4c6bd4ec93c4dad76",
             "io/debezium/relational/SnapshotChangeRecordEmitter",
-            "62b378a92f0cc6e1674ebfbddf9904844fe946f1cea6044b7c3452aec9b4836c");
+            "62b378a92f0cc6e1674ebfbddf9904844fe946f1cea6044b7c3452aec9b4836c",
+            "io/debezium/transforms/ByLogicalTableRouter",
+            "13fb597a17b38063fc7a66281bf416de8c53cf9fbe17145355a5636ce7dece51");
 
     /** Protected members that the replacements leave out, because only the originals themselves use them. */
     private static final Map<String, Set<String>> OMITTED = Map.of(

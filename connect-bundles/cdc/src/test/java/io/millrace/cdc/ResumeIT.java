@@ -31,7 +31,7 @@ class ResumeIT {
     void everyChangeArrivesOnceAndInOrder() throws Exception {
         Server.run("CREATE TABLE resumed (id int PRIMARY KEY)", "INSERT INTO resumed VALUES (0)");
         try (Capture capture = Capture.of("resumed", "public.resumed")
-                .with(Map.of("max.batch.size", "1"))
+                .with(Map.of("max.batch.size", "1", "slot.retry.delay.ms", "200", "slot.max.retries", "100"))
                 .start()) {
             capture.take(TOPIC, 1);
             for (int i = 0; i < TRANSACTIONS; i++) {
@@ -42,6 +42,7 @@ class ResumeIT {
             while (!ids(capture).contains(last)) {
                 int count = ids(capture).size();
                 capture.runUntil(() -> ids(capture).size() > count);
+                assertThat(ids(capture)).doesNotHaveDuplicates();
                 capture.stop().start();
             }
 

@@ -10,8 +10,7 @@ import java.util.Set;
  * Retries every error of the server or the network. Replaces Debezium's class of this name: a bundle's own classes take
  * precedence over those of its embedded jars.
  *
- * <p>The original fails the task after a rejected login or an invalidated slot. A login may be rejected only while a
- * password is rotated, and {@code on.slot.lost} decides at the reconnect what follows the loss of a slot.
+ * <p>The original fails the task after a rejected login, which may last only while a password is rotated.
  */
 public final class PostgresErrorHandler extends ErrorHandler {
 
@@ -20,10 +19,6 @@ public final class PostgresErrorHandler extends ErrorHandler {
     }
 
     public static boolean isPermanentError(Throwable failure) {
-        return false;
-    }
-
-    public static boolean isPrerequisiteStateError(Throwable failure) {
         return false;
     }
 

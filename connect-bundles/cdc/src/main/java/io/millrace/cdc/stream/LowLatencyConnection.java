@@ -80,11 +80,6 @@ final class LowLatencyConnection implements ReplicationConnection {
     }
 
     @Override
-    public boolean isOffsetSlotMismatchDetected() {
-        return connection.isOffsetSlotMismatchDetected();
-    }
-
-    @Override
     public void reconnect() throws SQLException {
         connection.reconnect();
     }

@@ -1,0 +1,2 @@
+/** Replacements for Debezium classes of the same name. */
+package io.debezium.transforms;
