@@ -20,6 +20,8 @@ public class ByLogicalTableRouter<R extends ConnectRecord<R>> extends ToLogicalT
         if (given.get(FORMER_CACHE_SIZE) != null) {
             settings.putIfAbsent(CACHE_SIZE, given.get(FORMER_CACHE_SIZE));
         }
+        // The default of the new name differs, and existing topics have this one in their keys.
+        settings.putIfAbsent("key.field.name", "__dbz__physicalTableIdentifier");
         super.configure(settings);
     }
 
