@@ -24,6 +24,7 @@ class ResumeIT {
     private static final int TRANSACTIONS = 12;
 
     private final Random random = new Random(Seed.get());
+    private final List<Integer> messageIds = new ArrayList<>();
     /** The id of the last row or message. */
     private int last;
 
@@ -46,15 +47,23 @@ class ResumeIT {
                 capture.stop().start();
             }
 
-            assertThat(ids(capture))
-                    .isEqualTo(IntStream.rangeClosed(1, last).boxed().toList());
+            // pgoutput sends logical messages since PostgreSQL 14.
+            boolean sendsMessages = Server.has("SELECT 1 WHERE current_setting('server_version_num')::int >= 140000");
+            List<Integer> expected = IntStream.rangeClosed(1, last)
+                    .boxed()
+                    .filter(id -> sendsMessages || !messageIds.contains(id))
+                    .toList();
+            assertThat(ids(capture)).isEqualTo(expected);
         }
     }
 
     private String change() {
         return switch (random.nextInt(4)) {
             case 0 -> "INSERT INTO resumed VALUES (" + ++last + ")";
-            case 1 -> "SELECT pg_logical_emit_message(true, '" + ++last + "', '')";
+            case 1 -> {
+                messageIds.add(++last);
+                yield "SELECT pg_logical_emit_message(true, '" + last + "', '')";
+            }
             case 2 -> CaptureConfig.HEARTBEAT_QUERY;
             default -> "COPY resumed FROM PROGRAM 'seq " + (last + 1) + " " + (last += 3) + "'";
         };
