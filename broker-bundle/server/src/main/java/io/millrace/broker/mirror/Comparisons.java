@@ -2,10 +2,8 @@ package io.millrace.broker.mirror;
 
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.mirror.MirrorPartition.SetAside;
-import io.millrace.broker.mirror.MirrorPartition.Stop;
 import java.util.ArrayDeque;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -35,7 +33,7 @@ final class Comparisons {
         this.bandwidth = bandwidth;
     }
 
-    CompletableFuture<Optional<Stop>> check(Pair pair) {
+    CompletableFuture<LogComparison.Verdict> check(Pair pair) {
         return submit(pair, LogComparison::check);
     }
 

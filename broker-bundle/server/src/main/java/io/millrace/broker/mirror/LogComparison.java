@@ -7,6 +7,7 @@ import io.millrace.broker.mirror.RecordCursor.Entry;
 import io.millrace.broker.mirror.RecordCursor.Log;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,8 @@ import org.apache.kafka.common.utils.Utils;
 /**
  * Compares the target's log with the source's, record by record. Of an uncompacted topic it reads only the end, back to
  * a long run of equal records. A compacted topic is read whole: either side may lack a record, but only if a later
- * committed one supersedes it. Has no threads, clocks or I/O of its own.
+ * committed one supersedes it, and a tombstone only if it has no value of that key left. Has no threads, clocks or I/O
+ * of its own.
  */
 final class LogComparison {
 
@@ -49,6 +51,13 @@ final class LogComparison {
         }
     }
 
+    /**
+     * @param stop why the target cannot continue as a copy of the source
+     * @param provisional the source lacks records of a transaction that is open here. That is harmless if it is
+     *     aborted, so only a comparison after its end can tell compaction from divergence.
+     */
+    record Verdict(Optional<Stop> stop, boolean provisional) {}
+
     private final Log target;
     private final Log source;
     private final boolean compacted;
@@ -70,14 +79,19 @@ final class LogComparison {
         this.floor = Math.max(target.startOffset(), source.startOffset());
     }
 
-    /** Returns why the target cannot continue as a copy of the source. */
-    Optional<Stop> check() {
+    Verdict check() {
         Scan scan = compare();
         if (!scan.differs && Math.min(scan.targetOnly, scan.sourceOnly) != NONE) {
             // A cleaner that passes between two reads can leave the same picture.
             scan = compare();
         }
-        long first = Math.min(scan.differs ? scan.agreed : NONE, Math.min(scan.otherOutcome, scan.sourceOnly));
+        return new Verdict(stopFor(scan), scan.lacksOpenRecords);
+    }
+
+    private Optional<Stop> stopFor(Scan scan) {
+        long first = Math.min(
+                Math.min(scan.differs ? scan.agreed : NONE, scan.otherOutcome),
+                Math.min(scan.sourceOnly, scan.lostTombstone));
         if (first != NONE) {
             return Optional.of(new Stop(Reason.DIVERGED, end, "the source has other records from offset " + first));
         }
@@ -94,7 +108,7 @@ final class LogComparison {
     Alignment align() {
         Scan scan = compare();
         long lostFrom = Stream.of(
-                        List.of(scan.agreed, scan.otherOutcome, scan.targetOnly),
+                        List.of(scan.agreed, scan.otherOutcome, scan.targetOnly, scan.lostTombstone),
                         openSince.values(),
                         scan.undecided.values())
                 .flatMap(Collection::stream)
@@ -186,8 +200,10 @@ final class LogComparison {
             for (int pass = 1; pass < passes && !all.overflowed; pass++) {
                 Scan next = new Scan(floor, pass, passes);
                 all.overflowed = next.overflowed;
+                all.lacksOpenRecords |= next.lacksOpenRecords;
                 all.targetOnly = Math.min(all.targetOnly, next.targetOnly);
                 all.sourceOnly = Math.min(all.sourceOnly, next.sourceOnly);
+                all.lostTombstone = Math.min(all.lostTombstone, next.lostTombstone);
             }
             if (!all.overflowed) {
                 return all;
@@ -204,10 +220,15 @@ final class LogComparison {
         private final Map<ByteBuffer, Long> targetKeys = new HashMap<>();
 
         private final Map<ByteBuffer, Long> sourceKeys = new HashMap<>();
+        /** Keys whose latest record is a committed tombstone that only one side has, each with its batch. */
+        private final Map<ByteBuffer, Long> targetTombstones = new HashMap<>();
+
+        private final Map<ByteBuffer, Long> sourceTombstones = new HashMap<>();
         private final Map<Long, Long> undecided = new HashMap<>();
         private long keyBytes;
         private boolean overflowed;
         private boolean differs;
+        private boolean lacksOpenRecords;
         private long agreed;
         private long agreedBytes;
         /** The first batch that is aborted on one side only. */
@@ -215,6 +236,8 @@ final class LogComparison {
 
         private long targetOnly;
         private long sourceOnly;
+        /** The first batch that deletes a key here which the source still has. */
+        private long lostTombstone;
 
         Scan(long from, int pass, int passes) {
             this.from = from;
@@ -235,6 +258,10 @@ final class LogComparison {
             sourceOnly = sourceKeys.values().stream().min(Long::compare).orElse(NONE);
             targetKeys.clear();
             sourceKeys.clear();
+            sourceOnly = Math.min(sourceOnly, firstUnapplied(sourceTombstones, target));
+            lostTombstone = firstUnapplied(targetTombstones, source);
+            targetTombstones.clear();
+            sourceTombstones.clear();
         }
 
         private void step(RecordCursor ours, RecordCursor theirs) {
@@ -245,11 +272,14 @@ final class LogComparison {
                 ours.advance();
                 theirs.advance();
             } else if (compacted && other != null && (own == null || other.offset() < own.offset())) {
-                onOneSide(other, sourceKeys);
+                onOneSide(other, sourceKeys, sourceTombstones);
                 theirs.advance();
             } else if (compacted && own.offset() < (other == null ? sourceEnd : other.offset())) {
-                if (!isOpen(own) || !own.record().hasValue()) {
-                    onOneSide(own, targetKeys);
+                lacksOpenRecords |= isOpen(own);
+                if (!isOpen(own)) {
+                    onOneSide(own, targetKeys, targetTombstones);
+                } else if (own.isVisible() && !own.record().hasValue()) {
+                    forget(own.record().key(), targetKeys);
                 }
                 ours.advance();
             } else {
@@ -273,19 +303,55 @@ final class LogComparison {
             }
         }
 
-        private void onOneSide(Entry entry, Map<ByteBuffer, Long> keys) {
+        private void onOneSide(Entry entry, Map<ByteBuffer, Long> keys, Map<ByteBuffer, Long> tombstones) {
             ByteBuffer key = entry.record().key();
             if (!entry.isVisible() || key == null || Math.floorMod(key.hashCode(), passes) != pass) {
                 return;
             }
-            if (!entry.record().hasValue()) {
+            // A tombstone that can still be aborted excuses nothing, and no cleaner removes it.
+            if (entry.record().hasValue() || !entry.isCommitted()) {
+                remember(entry, keys);
+            } else {
                 forget(key, keys);
-            } else if (!keys.containsKey(key)) {
+                forget(key, targetTombstones);
+                forget(key, sourceTombstones);
+                remember(entry, tombstones);
+            }
+        }
+
+        private void remember(Entry entry, Map<ByteBuffer, Long> keys) {
+            ByteBuffer key = entry.record().key();
+            if (!keys.containsKey(key)) {
                 keys.put(ByteBuffer.wrap(Utils.toArray(key)), entry.batch().baseOffset());
                 keyBytes += key.remaining() + KEY_OVERHEAD_BYTES;
                 // Keys with the same hash code cannot be split up.
                 overflowed = keyBytes > limits.keyBytes && passes < 1 << 12;
             }
+        }
+
+        /**
+         * A cleaner removes a key's values before its tombstone, so a log that still has one never had the tombstone.
+         * Reading that log again takes less memory than remembering every key that both sides have.
+         */
+        private long firstUnapplied(Map<ByteBuffer, Long> tombstones, Log lacking) {
+            if (overflowed || tombstones.isEmpty()) {
+                return NONE;
+            }
+            Map<ByteBuffer, Long> unapplied = new HashMap<>();
+            RecordCursor earlier = new RecordCursor(lacking, from);
+            for (long limit = Collections.max(tombstones.values()); earlier.peek(limit) != null; earlier.advance()) {
+                Entry entry = earlier.peek(limit);
+                ByteBuffer key = entry.record().key();
+                Long tombstone = entry.isVisible() ? tombstones.get(key) : null;
+                if (tombstone != null && entry.offset() < tombstone) {
+                    if (entry.record().hasValue()) {
+                        unapplied.put(ByteBuffer.wrap(Utils.toArray(key)), tombstone);
+                    } else if (entry.isCommitted()) {
+                        unapplied.remove(key);
+                    }
+                }
+            }
+            return unapplied.values().stream().min(Long::compare).orElse(NONE);
         }
 
         /** What follows the compared range will be copied, or already is. */
@@ -303,6 +369,8 @@ final class LogComparison {
             if (keyBytes > 0 && entry.isCommitted() && entry.record().hasKey()) {
                 forget(entry.record().key(), targetKeys);
                 forget(entry.record().key(), sourceKeys);
+                forget(entry.record().key(), targetTombstones);
+                forget(entry.record().key(), sourceTombstones);
             }
         }
 

@@ -4,6 +4,7 @@ import io.millrace.broker.log.LogConfig;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.PartitionProducers.ActiveProducer;
 import io.millrace.broker.metadata.LedPartition;
+import io.millrace.broker.mirror.LogComparison.Verdict;
 import io.millrace.broker.mirror.MirrorPartition.Aborted;
 import io.millrace.broker.mirror.MirrorPartition.Point;
 import io.millrace.broker.mirror.MirrorPartition.Reason;
@@ -44,7 +45,7 @@ final class PartitionTask {
     private LogConfig config;
 
     private CopySession session;
-    private CompletableFuture<Optional<Stop>> check;
+    private CompletableFuture<Verdict> check;
     private int skipsAtCheck;
     private CompletableFuture<SetAside> alignment;
     private CompletableFuture<Long> deletion = CompletableFuture.completedFuture(0L);
@@ -53,6 +54,8 @@ final class PartitionTask {
     private long retryAt = Worker.now();
     /** A comparison has confirmed the log up to here, and nothing has failed since. */
     private long confirmedEnd = -1;
+    /** Another comparison would be provisional too, until the transactions that began before this have ended. */
+    private long provisionalEnd = -1;
 
     private long safeSince = PartitionCopy.NEVER;
     private long sourceEnd = -1;
@@ -70,6 +73,7 @@ final class PartitionTask {
         if (!nextTopic.equals(topic) || !nextStored.equals(stored)) {
             cancel();
             confirmedEnd = nextStored.state() == State.COPYING ? confirmedEnd : -1;
+            provisionalEnd = nextStored.state() == State.COPYING ? provisionalEnd : -1;
             if (nextStored.state() == State.ALIGNING || (stored != null && stored.state() == State.STOPPED)) {
                 // An operator may have changed the source just now.
                 retryAt = Worker.now();
@@ -237,20 +241,28 @@ final class PartitionTask {
         LogConfig current = led.log().config();
         if (config != current && deleteRetentionMs(config) != deleteRetentionMs(current)) {
             cancel();
-        } else if (stored.unchecked() && check == null && session.query(PartitionCopy::isCaughtUp)) {
+        } else if (stored.unchecked()
+                && check == null
+                && session.query(PartitionCopy::isCaughtUp)
+                && target.openTransactions().stream()
+                        .noneMatch(open -> open.currentTransactionStart() < provisionalEnd)) {
             skipsAtCheck = session.query(PartitionCopy::unsafeSkips);
             check = source.comparisons().check(pair(session.source()));
         }
     }
 
-    private Optional<Change> checked(Optional<Stop> stop) {
+    private Optional<Change> checked(Verdict verdict) {
         CopySession running = session;
         cancel();
-        if (stop.isPresent()) {
-            return change(stored.stopped(stop.get()));
+        if (verdict.stop().isPresent()) {
+            return change(stored.stopped(verdict.stop().get()));
         }
         if (running == null) {
             confirmedEnd = target.endOffset();
+        }
+        if (verdict.provisional()) {
+            provisionalEnd = target.endOffset();
+            return stored.unchecked() ? Optional.empty() : change(stored.withUnchecked(true));
         }
         return running != null && running.query(PartitionCopy::unsafeSkips) == skipsAtCheck
                 ? change(stored.withUnchecked(false))

@@ -11,6 +11,7 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares logs in which a transaction's outcome decides the result. */
 class LogComparisonTest {
@@ -31,10 +32,77 @@ class LogComparisonTest {
         write(PRODUCER, "deleted", "new");
         copy();
 
-        assertThat(comparison().check().map(Stop::reason)).contains(Reason.MISSED_DELETIONS);
+        assertThat(comparison().check().stop().map(Stop::reason)).contains(Reason.MISSED_DELETIONS);
 
         source.endTransaction(PRODUCER, 0, ControlRecordType.COMMIT);
-        assertThat(comparison().check()).isEmpty();
+        assertThat(comparison().check().stop()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"COMMIT, true", "ABORT, false"})
+    void aComparisonIsProvisionalWhileTheSourceLacksRecordsOfAnOpenTransaction(
+            ControlRecordType marker, boolean stops) {
+        write(NO_PRODUCER, "first", "value");
+        write(PRODUCER, "lost", "value");
+        copy();
+        assertThat(comparison().check().provisional()).isFalse();
+
+        source.truncateTo(1);
+        write(NO_PRODUCER, "other", "old");
+        write(NO_PRODUCER, "other", "new");
+        write(PRODUCER, "later", "value");
+        source.compact(0, 0);
+        assertThat(comparison().check().stop()).isEmpty();
+        assertThat(comparison().check().provisional()).isTrue();
+
+        source.endTransaction(PRODUCER, 0, marker);
+        copy();
+        assertThat(comparison().check().stop().isPresent()).isEqualTo(stops);
+        assertThat(comparison().check().provisional()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSideMayLackATombstoneOnlyIfItLacksTheValueToo(boolean sourceDeletes) {
+        ModelLog deleting = sourceDeletes ? source : target;
+        ModelLog lacking = sourceDeletes ? target : source;
+        write(NO_PRODUCER, "deleted", "value");
+        copy();
+        deleting.write(NO_PRODUCER, 0, List.of("deleted"), Collections.singletonList(null));
+        lacking.write(NO_PRODUCER, 0, List.of("other"), List.of("old"));
+        for (ModelLog log : List.of(source, target)) {
+            log.write(NO_PRODUCER, 0, List.of("other"), List.of("new"));
+            log.write(NO_PRODUCER, 0, List.of("last"), List.of("value"));
+        }
+        lacking.compact(0, 0);
+
+        assertThat(comparison().check().stop().map(Stop::reason)).contains(Reason.DIVERGED);
+        assertThat(comparison().align().truncateTo()).isEqualTo(1);
+
+        lacking.truncateTo(1);
+        lacking.append(SourceBatches.translate(deleting.fetch(1, 1_000), 0));
+        lacking.compact(0, 0);
+        assertThat(comparison().check().stop()).isEmpty();
+    }
+
+    @Test
+    void aTombstoneThatCanStillBeAbortedDoesNotMakeUpForAMissingValue() {
+        write(NO_PRODUCER, "first", "value");
+        write(PRODUCER, "deleted", "value");
+        write(PRODUCER + 1, "deleted", null);
+        write(NO_PRODUCER, "last", "value");
+        source.endTransaction(PRODUCER, 0, ControlRecordType.ABORT);
+        source.endTransaction(PRODUCER + 1, 0, ControlRecordType.ABORT);
+        copy();
+        target.compact(0, Long.MAX_VALUE);
+        source.truncateTo(4);
+
+        target.truncateTo(comparison().align().truncateTo());
+        source.endTransaction(PRODUCER, 0, ControlRecordType.COMMIT);
+        source.endTransaction(PRODUCER + 1, 0, ControlRecordType.ABORT);
+        copy();
+
+        assertThat(target.table()).containsOnlyKeys("first", "deleted", "last");
     }
 
     @Test

@@ -60,6 +60,20 @@ class MirrorSimulationTest {
         assertThat(run.target.table().get("key-0")).isIn(run.committed);
     }
 
+    @Test
+    void aLaterCommitDoesNotLeaveRecordsInTheCopyThatTheSourceLost() {
+        Run run = new Run(new Random(1799421033), true, true, new TreeSet<>());
+        run.play();
+        assertThat(run.target.table()).isEqualTo(run.source.table());
+    }
+
+    @Test
+    void aResyncCopiesAgainWhatWasCompactedAwayHereAsAborted() {
+        Run run = new Run(new Random(10700), true, true, new TreeSet<>());
+        run.play();
+        assertThat(run.target.table()).isEqualTo(run.source.table());
+    }
+
     private static final class Run {
         private final Random random;
         private final boolean compacted;
@@ -77,6 +91,7 @@ class MirrorSimulationTest {
         private PartitionCopy copy;
         private long safeSince = PartitionCopy.NEVER;
         private long confirmedEnd = -1;
+        private long provisionalEnd = -1;
         private long now;
         private int values;
         private boolean wasTruncated;
@@ -195,17 +210,15 @@ class MirrorSimulationTest {
                 fetch();
             }
             Outcome outcome = copy.outcome().orElse(null);
-            if (outcome == null && !(stored.unchecked() && copy.isCaughtUp())) {
+            if (outcome == null && !needsCheck()) {
                 return false;
             }
             endCopy();
             switch (outcome) {
-                case null ->
-                    comparison().check().ifPresentOrElse(this::resolve, () -> stored = stored.withUnchecked(false));
+                case null -> check(() -> stored = stored.withUnchecked(false));
                 case Outcome.Begins(long offset) -> stored = stored.beginningAt(offset);
                 case Outcome.Unchecked() -> stored = stored.withUnchecked(true);
-                case Outcome.Unconfirmed() ->
-                    comparison().check().ifPresentOrElse(this::resolve, () -> confirmedEnd = target.endOffset());
+                case Outcome.Unconfirmed() -> check(() -> confirmedEnd = target.endOffset());
                 case Outcome.Stopped(Stop stop) -> resolve(stop);
                 case Outcome.Failed(String problem) -> throw new AssertionError(problem);
                 case Outcome.Equal() -> {
@@ -213,6 +226,21 @@ class MirrorSimulationTest {
                 }
             }
             return false;
+        }
+
+        private boolean needsCheck() {
+            return stored.unchecked()
+                    && copy.isCaughtUp()
+                    && target.open().stream().noneMatch(open -> open.currentTransactionStart() < provisionalEnd);
+        }
+
+        private void check(Runnable onPass) {
+            LogComparison.Verdict verdict = comparison().check();
+            verdict.stop().ifPresentOrElse(this::resolve, onPass);
+            if (verdict.stop().isEmpty() && verdict.provisional()) {
+                provisionalEnd = target.endOffset();
+                stored = stored.withUnchecked(true);
+            }
         }
 
         private void begin(boolean cuttingOver) {
@@ -271,6 +299,7 @@ class MirrorSimulationTest {
             stored = stored.truncatedTo(offset, Optional.empty());
             safeSince = PartitionCopy.NEVER;
             confirmedEnd = -1;
+            provisionalEnd = -1;
         }
 
         private void checkSetAside(List<Row> setAside) {

@@ -153,8 +153,8 @@ final class ModelLog implements RecordCursor.Log {
 
     void truncateTo(long offset) {
         batches.removeIf(batch -> batch.last >= offset);
-        obsoleteSince.keySet().removeIf(at -> at >= offset);
         end = batches.isEmpty() ? 0 : batches.getLast().last + 1;
+        obsoleteSince.keySet().removeIf(at -> at >= end);
         start = Math.min(start, end);
         cleanedTransactions.tailMap(end).clear();
     }
