@@ -24,6 +24,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The journal of {{ $labels.instance }} was missing or damaged after a crash. Run millrace status on that node."
+      - alert: MillraceJournalFailed
+        expr: millrace_log_failed_journals > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The journal of {{ $labels.instance }} has failed, so writes are slower. Run millrace status on that node."
       - alert: MillraceMetadataLost
         expr: millrace_metadata_journal_incomplete > 0
         labels: {severity: critical}

@@ -159,7 +159,9 @@ final class FileJournal implements MetadataJournal {
     @Override
     public void compact(ClusterImage image) {
         try {
-            if (channel.size() < Math.max(WORTH_COMPACTING, 4 * compactedSize)) {
+            if (Files.notExists(file)) {
+                LOG.warn("{} was removed while in use; writing it again", file);
+            } else if (channel.size() < Math.max(WORTH_COMPACTING, 4 * compactedSize)) {
                 return;
             }
             FileChannel written = replaced(image);

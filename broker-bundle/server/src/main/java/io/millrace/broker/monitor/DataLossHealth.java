@@ -22,10 +22,14 @@ public record DataLossHealth(ClusterMetadata metadata) implements HealthCheck {
     private static final Meter JOURNALS = Meter.gauge(
             "millrace_log_incomplete_journals",
             "Log directories whose journal was missing or damaged after a crash, until the finding is cleared.");
+    private static final Meter FAILED_JOURNALS = Meter.gauge(
+            "millrace_log_failed_journals",
+            "Log directories that sync each segment until a restart, because their journal failed or was removed.");
 
     void register(Meters meters) {
         meters.gauge(PARTITIONS, Tags.NONE, () -> partitions().size());
         meters.gauge(JOURNALS, Tags.NONE, () -> (double) metadata.store().incompleteJournals());
+        meters.gauge(FAILED_JOURNALS, Tags.NONE, () -> (double) metadata.store().failedJournals());
     }
 
     private List<String> partitions() {

@@ -158,6 +158,18 @@ class FileJournalTest {
     }
 
     @Test
+    void theNextChangeRewritesAFileThatWasRemovedWhileInUse() throws IOException {
+        MetadataRecord change = new MetadataRecord.PartitionsAdded(ORDERS, 9);
+        try (FileJournal journal = FileJournal.open(file)) {
+            journal.replay();
+            Files.delete(file);
+            journal.append(List.of(change));
+            journal.compact(image(HISTORY).with(change));
+        }
+        assertThat(image(replayed()).topic("orders").orElseThrow().partitions()).isEqualTo(9);
+    }
+
+    @Test
     void anImageComesBackFromItsRecords() {
         ClusterImage image = image(HISTORY);
         ClusterImage again = image(image.toRecords());

@@ -91,6 +91,17 @@ final class GroupCommit implements AutoCloseable {
         }
     }
 
+    /** See {@link JournalCommitter#checkActiveFile}. */
+    void checkJournal() {
+        if (hasJournal()) {
+            committer.checkActiveFile();
+        }
+    }
+
+    Optional<String> journalFailure() {
+        return hasJournal() ? journal.failure() : Optional.empty();
+    }
+
     boolean hasJournal() {
         return journal != null;
     }
@@ -117,9 +128,8 @@ final class GroupCommit implements AutoCloseable {
 
     /** Returns why commits are slow or stuck, if the disk is the cause. */
     Optional<String> diskProblem() {
-        Optional<String> failure = hasJournal() ? journal.failure() : Optional.empty();
         String advice = "; each partition's segment is synced instead, which is slower. Check the disk, then restart";
-        return pendingSyncs.stall(System.nanoTime()).or(() -> failure.map(cause -> cause + advice));
+        return pendingSyncs.stall(System.nanoTime()).or(() -> journalFailure().map(cause -> cause + advice));
     }
 
     PendingSyncs pendingSyncs() {

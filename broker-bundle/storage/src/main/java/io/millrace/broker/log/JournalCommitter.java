@@ -181,6 +181,23 @@ final class JournalCommitter implements AutoCloseable {
         }
     }
 
+    /** Stops using a journal whose active file was removed. Takes no lock otherwise. */
+    void checkActiveFile() {
+        if (!journal.isActiveFileRemoved()) {
+            return;
+        }
+        writeLock.lock();
+        try {
+            if (journal.stopIfRemoved()) {
+                LOG.error(
+                        "{}; syncing each partition's segment instead from now on",
+                        journal.failure().orElseThrow());
+            }
+        } finally {
+            writeLock.unlock();
+        }
+    }
+
     /**
      * Durably cancels the log's entries from the offset on. The caller must hold none of the log's locks, because this
      * may wait for its sync. Nothing may be journaled for the log meanwhile.

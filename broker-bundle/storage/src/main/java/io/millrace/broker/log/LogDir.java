@@ -149,6 +149,7 @@ final class LogDir {
                 onSpace.run();
             }
             if (failure == null) {
+                groupCommit.checkJournal();
                 checkpoint.run();
                 corruptOffsets.store();
             }

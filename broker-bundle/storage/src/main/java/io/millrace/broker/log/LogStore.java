@@ -419,6 +419,11 @@ public final class LogStore implements AutoCloseable {
         return dirs.all().stream().filter(dir -> dir.journalLoss().finding().isPresent()).count();
     }
 
+    /** The number of log directories that sync each segment because their journal has failed. */
+    public long failedJournals() {
+        return dirs.online().stream().filter(dir -> dir.groupCommit().journalFailure().isPresent()).count();
+    }
+
     /** How many of the log folders do not work. */
     public long offlineDirs() {
         return dirs.all().size() - dirs.online().size();

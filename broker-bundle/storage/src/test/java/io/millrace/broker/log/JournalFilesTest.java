@@ -87,6 +87,32 @@ class JournalFilesTest {
         assertThat(findingsOfNextStart()).isEmpty();
     }
 
+    @Test
+    void aFileThatIsRemovedWhileInUseIsReplacedBySyncs() throws IOException {
+        try (LogStore store = open()) {
+            produce(store);
+            SegmentedLog log = (SegmentedLog) store.log(LogFixture.PARTITION).orElseThrow();
+            log.dir().groupCommit().checkJournal();
+            assertThat(store.failedJournals()).isZero();
+            Path file = directory.resolve("journal-10000000001");
+            Files.delete(file);
+
+            log.dir().groupCommit().checkJournal();
+            threads.awaitExecutors();
+
+            assertThat(log.flush().syncedOffset()).isEqualTo(4);
+            log.append(Batches.of("later"), Origin.CLIENT, 0, true);
+            log.requestDurable();
+            log.dir().groupCommit().runPending();
+            assertThat(log.flush().syncedOffset()).isEqualTo(5);
+            assertThat(store.failedJournals()).isOne();
+            assertThat(store.troubles())
+                    .singleElement()
+                    .satisfies(trouble -> assertThat(trouble.reason()).startsWith(file + " was removed while in use"));
+        }
+        assertThat(findingsOfNextStart()).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, BLOCK, 2 * BLOCK + 1})
     void aTruncatedFileIsReported(int size) throws IOException {

@@ -2,6 +2,7 @@ package io.millrace.broker.log.journal;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -11,11 +12,11 @@ import java.util.concurrent.locks.ReentrantLock;
  * Makes the new records of many logs durable with one write, where syncing their segments would take a file system
  * transaction each. While one frame is being written, entries collect in the next.
  *
- * <p>The journal is not ready before its first file exists, while both files are full, and after a failed write. The
+ * <p>The journal is not ready before its first file exists, while both files are full, and after a failure. The
  * caller then syncs the segments instead.
  *
- * <p>{@link #isReady}, {@link #write}, {@link #truncate} and {@link #close} are for one thread at a time. The other
- * methods are thread-safe.
+ * <p>{@link #isReady}, {@link #write}, {@link #truncate}, {@link #stopIfRemoved} and {@link #close} are for one thread
+ * at a time, the writer. The other methods are thread-safe.
  */
 public final class Journal implements AutoCloseable {
 
@@ -32,7 +33,7 @@ public final class Journal implements AutoCloseable {
         /** No file is active yet. */
         NEW,
         OPEN,
-        /** Closed, or a write failed. */
+        /** Closed, or failed. */
         STOPPED
     }
 
@@ -65,7 +66,7 @@ public final class Journal implements AutoCloseable {
         return frameBytes;
     }
 
-    /** Returns the error of the write that stopped the journal. */
+    /** Returns the failure that stopped the journal. */
     public Optional<String> failure() {
         return Optional.ofNullable(failure);
     }
@@ -108,13 +109,35 @@ public final class Journal implements AutoCloseable {
             rotation.active().append(writing);
         } catch (IOException | RuntimeException | Error e) {
             // Logs do not add their entries again, so later frames would leave a gap.
-            state = State.STOPPED;
-            failure = directory.file(rotation.active().number()) + " cannot be written: " + e.getMessage();
-            rotation.abandon();
+            stop("cannot be written: " + e.getMessage());
             throw new IOException(failure, e);
         } finally {
             writing.clear();
         }
+    }
+
+    /** Writes to a removed file succeed, but no start can read them. Only the writer gets a reliable answer. */
+    public boolean isActiveFileRemoved() {
+        return state == State.OPEN && Files.notExists(activeFile());
+    }
+
+    /** Stops the journal for good if its active file was removed, and then syncs the logs that depend on the file. */
+    public boolean stopIfRemoved() {
+        boolean isRemoved = isActiveFileRemoved();
+        if (isRemoved) {
+            stop("was removed while in use");
+        }
+        return isRemoved;
+    }
+
+    private void stop(String cause) {
+        state = State.STOPPED;
+        failure = activeFile() + " " + cause;
+        rotation.abandon();
+    }
+
+    private Path activeFile() {
+        return directory.file(rotation.active().number());
     }
 
     private void swapFrames() {

@@ -38,8 +38,10 @@ public final class JournalReplay {
             boolean exists = directory.exists(file.number());
             if (!exists && !areMarkersStale) {
                 defects.add(directory.file(file.number()) + " is missing");
-            } else if (exists && (lacksFrames(file) || directory.contradictsMarker(file.number()))) {
+            } else if (exists && lacksFrames(file)) {
                 defects.add(directory.file(file.number()) + " is damaged");
+            } else if (exists && directory.contradictsMarker(file.number())) {
+                defects.add(directory.file(file.number()) + " is damaged or has a damaged marker");
             }
         }
     }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Files lose their content durably and oldest first, so no record outlives the marker that truncated it.
  *
- * <p>Called by one thread at a time, the writer.
+ * <p>Called by one thread at a time, the writer. Any thread may call {@link #active}.
  */
 final class JournalRotation implements AutoCloseable {
 
@@ -36,7 +36,7 @@ final class JournalRotation implements AutoCloseable {
     /** Files with a lower number are from earlier runs. */
     private final long firstNumber;
     /** Null until the first file is needed and created. Does not change during a background task. */
-    private JournalFile active;
+    private volatile JournalFile active;
 
     /** While this is set, a background task owns the fields below. Otherwise the writer does. */
     private volatile boolean isPreparing;
@@ -195,7 +195,7 @@ final class JournalRotation implements AutoCloseable {
         }
     }
 
-    /** After a failed write, syncs the logs and deletes the files in the background. Only {@link #close} may follow. */
+    /** After a failure, syncs the logs and deletes the files in the background. Only {@link #close} may follow. */
     void abandon() {
         background.execute(() -> {
             active.syncLogs();

@@ -125,6 +125,29 @@ class DiskFindingsIT {
     }
 
     @Test
+    void aJournalThatIsRemovedWhileInUseIsReported() throws Exception {
+        try (SecuredNode node = SecuredNode.start(directory, Map.of())) {
+            Path journal = node.data().resolve("broker/logs/journal-10000000001");
+            succeed(node, "topic", "create", "payments", "--partitions", "1");
+            succeed(node, "produce", "payments", "first");
+            node.await("a journal file", () -> Files.exists(journal.resolveSibling(".journal-10000000001.expected")));
+            succeed(node, "produce", "payments", "journaled");
+            assertGauge(node, "millrace_log_failed_journals", 0);
+
+            Files.delete(journal);
+
+            node.await("the finding", () -> node.succeed("GET", "/status", "").contains("was removed while in use"));
+            assertDegraded(node, "each partition's segment is synced instead");
+            assertGauge(node, "millrace_log_failed_journals", 1);
+            succeed(node, "produce", "payments", "synced");
+            succeed(node, "stop");
+            node.restart(Millrace.home());
+            assertThat(run(node, "consume", "payments").output()).contains("first", "journaled", "synced");
+            assertGauge(node, "millrace_log_failed_journals", 0);
+        }
+    }
+
+    @Test
     void aLostMetadataChangeIsReportedUntilTheOperatorClearsIt() throws Exception {
         try (SecuredNode node = SecuredNode.start(directory, Map.of())) {
             succeed(node, "topic", "create", "payments", "--partitions", "1");
