@@ -182,7 +182,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
             NodeSettings settings = config.settings();
             CleanerSettings.of(settings);
             ObjectStore remote = Tiering.openStore(config);
-            LogDirs dirs = config.logDirs(folder);
+            LogDirs dirs = config.logDirs(folder).withMovesPaused();
             String last = Cluster.lastAddress(folder.quorum());
             if (last != null && !formation.hasSeedList()) {
                 mayWait.accept(security, obstacle);

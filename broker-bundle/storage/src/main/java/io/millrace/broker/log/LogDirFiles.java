@@ -205,11 +205,15 @@ final class LogDirFiles {
     }
 
     static void removeTree(Path root) throws IOException {
+        removeFiles(root);
+        Files.deleteIfExists(root);
+    }
+
+    static void removeFiles(Path root) throws IOException {
         try (Stream<Path> files = Files.list(root)) {
             for (Path file : (Iterable<Path>) files::iterator) {
                 Files.deleteIfExists(file);
             }
         }
-        Files.deleteIfExists(root);
     }
 }

@@ -14,9 +14,17 @@ import java.util.Set;
  */
 public record LogDirs(List<Path> folders, Set<Path> cordoned, LogDirRegistry registry, long moveBytesPerSecond) {
 
+    /** The rate at which interrupted moves wait for {@link LogStore#moveRate}. */
+    public static final long MOVES_PAUSED = 0;
+
     public LogDirs {
         folders = List.copyOf(folders);
         cordoned = Set.copyOf(cordoned);
+    }
+
+    /** For a node that knows its dynamic settings only after it has opened its logs. */
+    public LogDirs withMovesPaused() {
+        return new LogDirs(folders, cordoned, registry, MOVES_PAUSED);
     }
 
     /** Without a node that they would belong to. */

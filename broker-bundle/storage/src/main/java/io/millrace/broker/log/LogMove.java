@@ -36,15 +36,18 @@ final class LogMove {
     private static final long LITTLE = 2 * CHUNK;
     /** A log that is appended to as fast as it is copied is not chased for ever. */
     private static final int MOST_ROUNDS = 100;
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final SegmentedLog log;
     private final LogDir to;
+    private final PartitionFolder copy;
     private final LongSupplier rate;
     /** Bytes that the copy has of each segment. */
     private final Map<Segment, Integer> copied = new IdentityHashMap<>();
     /** The other files as they were when they were copied. */
     private final Map<Path, Stamp> beside = new HashMap<>();
     private final Set<Path> unsynced = new HashSet<>();
+    private boolean started;
     private volatile boolean cancelled;
     private volatile boolean stopped;
     private volatile long copiedBytes;
@@ -53,17 +56,37 @@ final class LogMove {
     private record Stamp(Object key, long size, FileTime modified) {}
 
     LogMove(SegmentedLog log, LogDir to, LongSupplier rate) {
+        this(log, to, to.files().futureOf(log.topicPartition()), rate);
+    }
+
+    /** @param copy the future log's directory, which an interrupted move may have left */
+    LogMove(SegmentedLog log, LogDir to, Path copy, LongSupplier rate) {
         this.log = log;
         this.to = to;
+        this.copy = new PartitionFolder(copy);
         this.rate = rate;
+    }
+
+    /** Creates the future log's directory, by which a start after a crash finds the move. Durable on return. */
+    void persist() throws IOException {
+        Files.createDirectories(copy.path());
+        DurableFile.syncFolder(to.path());
     }
 
     /** Blocks until the log is there. @throws CancellationException if it was called off; the log stays where it is then, as on failure */
     void run() throws IOException {
-        PartitionFolder copy = new PartitionFolder(to.files().futureOf(log.topicPartition()));
+        synchronized (this) {
+            checkWanted();
+            started = true;
+        }
         boolean kept = false;
         try {
             Files.createDirectories(copy.path());
+            LogDirFiles.removeFiles(copy.path());
+            while (rate.getAsLong() == LogDirs.MOVES_PAUSED) {
+                checkWanted();
+                LockSupport.parkNanos(PAUSE_NANOS);
+            }
             int rounds = 0;
             while (copySegments(copy, rate) > LITTLE && ++rounds < MOST_ROUNDS) {
                 LOG.debug("{}: copied {} bytes to {}", log.topicPartition(), copiedBytes, to.path());
@@ -235,12 +258,29 @@ final class LogMove {
     /** On return it has ended or will end without having moved anything. */
     synchronized void cancel() {
         cancelled = true;
+        if (!started && !stopped) {
+            discard(copy.path());
+        }
+    }
+
+    /** Removes a future log that no move needs. */
+    static void discard(Path copy) {
+        try {
+            LogDirFiles.removeTree(copy);
+            DurableFile.syncFolder(copy.getParent());
+        } catch (IOException e) {
+            LOG.warn("{} cannot be removed: {}", copy, e.toString());
+        }
     }
 
     /** As {@link #cancel}, but the next start begins it anew. */
     void stop() {
         stopped = true;
         cancel();
+    }
+
+    boolean isStopped() {
+        return stopped;
     }
 
     SegmentedLog log() {

@@ -42,8 +42,17 @@ final class LogMoves {
         if (log.dir() == to) {
             return;
         }
-        LogMove move = new LogMove(log, to, () -> bytesPerSecond);
-        moves.put(log.topicPartition(), move);
+        submit(new LogMove(log, to, () -> bytesPerSecond));
+    }
+
+    private synchronized void submit(LogMove move) {
+        moves.put(move.log().topicPartition(), move);
+        try {
+            move.persist();
+        } catch (IOException e) {
+            failed(move, e);
+            return;
+        }
         if (mover == null) {
             mover = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("log-mover").factory());
         }
@@ -61,28 +70,33 @@ final class LogMoves {
             LOG.warn("{} is an unfinished copy whose original is in no online log directory; it is ignored", copy);
             return;
         }
-        try {
-            LogDirFiles.removeTree(copy);
-        } catch (IOException e) {
-            LOG.warn("{} cannot be removed: {}", copy, e.toString());
+        if (log.dir() == arriving.to()) {
+            LogMove.discard(copy);
+            return;
         }
         LOG.info("{}: restarting the interrupted move to {}", arriving.partition(), arriving.to().path());
-        begin(log, arriving.to());
+        cancel(arriving.partition());
+        submit(new LogMove(log, arriving.to(), copy, () -> bytesPerSecond));
     }
 
     private void run(LogMove move) {
         try {
             move.run();
         } catch (CancellationException calledOff) {
-            LOG.info("{} stays in {}: its move to {} was cancelled", move.log().topicPartition(), move.log().dir().path(), move.to().path());
+            LOG.info("{} stays in {}: its move to {} {}", move.log().topicPartition(), move.log().dir().path(), move.to().path(),
+                    move.isStopped() ? "restarts at the next start" : "was cancelled");
         } catch (IOException | RuntimeException e) {
-            LOG.error("{} stays in {}: cannot move it to {}", move.log().topicPartition(), move.log().dir().path(), move.to().path(), e);
-            fail(move, e);
-            move.log().dir().suspect(e);
-            move.to().suspect(e);
+            failed(move, e);
         } finally {
             moves.remove(move.log().topicPartition(), move);
         }
+    }
+
+    private void failed(LogMove move, Exception cause) {
+        LOG.error("{} stays in {}: cannot move it to {}", move.log().topicPartition(), move.log().dir().path(), move.to().path(), cause);
+        fail(move, cause);
+        move.log().dir().suspect(cause);
+        move.to().suspect(cause);
     }
 
     /** A move that was cancelled or replaced meanwhile is not reported. */
