@@ -23,6 +23,7 @@ final class IncompleteLogs {
 
     private final LogDirSet dirs;
     private final Set<TopicPartition> partitions = ConcurrentHashMap.newKeySet();
+    private Set<TopicPartition> ofEarlierStarts = Set.of();
     private volatile boolean isReported;
 
     IncompleteLogs(LogDirSet dirs) {
@@ -38,6 +39,7 @@ final class IncompleteLogs {
                 dir.fail(e);
             }
         }
+        ofEarlierStarts = Set.copyOf(partitions);
         if (partitions.addAll(found)) {
             store();
         }
@@ -45,6 +47,13 @@ final class IncompleteLogs {
 
     boolean contains(TopicPartition partition) {
         return partitions.contains(partition);
+    }
+
+    /** For a log that this start could not open at first, and that has lost nothing since the last one. */
+    synchronized void retract(TopicPartition partition) {
+        if (!ofEarlierStarts.contains(partition)) {
+            remove(Set.of(partition));
+        }
     }
 
     /** For new logs, which only share their names with incomplete ones. */

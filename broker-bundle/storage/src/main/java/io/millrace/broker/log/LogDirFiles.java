@@ -112,12 +112,18 @@ final class LogDirFiles {
                 LOG.warn("{} was set aside by an earlier start and is ignored", each);
             } else if (name.endsWith(FUTURE) && name.indexOf('.') > 0) {
                 found.arriving.put(partitionOf(name.substring(0, name.lastIndexOf('.'))), each);
-            } else if (PARTITION.matcher(name).matches() && new PartitionFolder(each).isPartition()) {
+            } else if (PARTITION.matcher(name).matches() && isLog(new PartitionFolder(each), recoveryPoints)) {
                 found.partitions.add(new PartitionFolder(each));
             }
         }
         takeStartOffsets(found);
         return found;
+    }
+
+    /** Without its metadata file, a directory is left from an interrupted creation, unless the checkpoint lists it. */
+    private static boolean isLog(PartitionFolder files, Map<TopicPartition, Long> recoveryPoints) throws IOException {
+        return files.isPartition() || (recoveryPoints.containsKey(partitionOf(files.path().getFileName().toString()))
+                && Files.isDirectory(files.path()) && files.hasSegments());
     }
 
     /** What Kafka deleted stays deleted: notes it where the log's other files are. */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -33,8 +33,7 @@ final class LogLoader {
     private final Maker maker;
     private final List<SegmentedLog> doubles = new ArrayList<>();
     private final List<Arriving> arriving = new ArrayList<>();
-    /** With a log that does not tell which topic it is of. */
-    private final Set<LogDir> unknown = ConcurrentHashMap.newKeySet();
+    private final List<UnidentifiedLog> unidentified = new CopyOnWriteArrayList<>();
     private final Set<TopicPartition> expected = new HashSet<>();
     private boolean clean = true;
     private int found;
@@ -76,7 +75,7 @@ final class LogLoader {
     void finish() throws IOException {
         for (LogDir dir : dirs) {
             // A log whose topic is not known yet is opened later, and may need the journal.
-            if (!unknown.contains(dir)) {
+            if (unidentified.stream().noneMatch(log -> log.dir() == dir)) {
                 dropJournaled(dir);
             }
             lowerHighWatermarks(dir);
@@ -125,7 +124,11 @@ final class LogLoader {
             topicId = files.topicId();
         } catch (IOException damaged) {
             LOG.error("{}; the log is assigned to the topic of that name, if one exists", damaged.getMessage());
-            unknown.add(dir);
+            try {
+                unidentified.add(new UnidentifiedLog(partition, dir, files, content.known(partition, files)));
+            } catch (IOException e) {
+                failed(dir, e);
+            }
             return;
         }
         try {
@@ -169,6 +172,10 @@ final class LogLoader {
     /** Logs of partitions that another folder has, too. */
     List<SegmentedLog> doubles() {
         return doubles;
+    }
+
+    List<UnidentifiedLog> unidentified() {
+        return unidentified;
     }
 
     List<Arriving> arriving() {

@@ -48,6 +48,7 @@ public final class LogStore implements AutoCloseable {
     private final OpenSegments openSegments = new OpenSegments(logs::size);
     private final List<Runnable> spaceListeners = new CopyOnWriteArrayList<>();
     private final List<TopicPartition> strays = new CopyOnWriteArrayList<>();
+    private final List<UnidentifiedLog> unidentified = new ArrayList<>();
     private final DoubleLogs doubles;
     private final IncompleteLogs incompleteLogs;
     /** A log that is nowhere may be in a folder that is not here. */
@@ -126,6 +127,7 @@ public final class LogStore implements AutoCloseable {
         losses.recovered(lostPartitions());
         incompleteLogs.load(knownLosses());
         loader.finish();
+        unidentified.addAll(loader.unidentified());
         loader.arriving().forEach(arriving -> moves.resume(logs.get(arriving.partition()), arriving));
         return new DoubleLogs(loader.doubles());
     }
@@ -248,13 +250,36 @@ public final class LogStore implements AutoCloseable {
      */
     public List<PartitionLog> reopen(List<TopicPartition> partitions, Uuid topicId, LogConfig config) {
         if (!incomplete) {
+            Set<TopicPartition> identified = identify(partitions, topicId, config);
             partitions.stream().filter(partition -> incompleteLogs.contains(partition) && !logs.containsKey(partition)).forEach(partition ->
                     LOG.error("{}: the partition's directory is missing, with any records that it had; this replica starts empty", partition));
             List<PartitionLog> opened = openOrCreate(partitions, topicId, config);
-            partitions.stream().filter(vanished::contains).forEach(partition -> logs.get(partition).replacesLostLog());
+            partitions.stream().filter(partition -> vanished.contains(partition) && !identified.contains(partition))
+                    .forEach(partition -> logs.get(partition).replacesLostLog());
             return opened;
         }
         return partitions.stream().map(partition -> log(partition).orElseGet(() -> new OfflineLog(partition, topicId, config))).toList();
+    }
+
+    /** Recovers those of the partitions that are {@link UnidentifiedLog}s, and returns them. */
+    private synchronized Set<TopicPartition> identify(List<TopicPartition> partitions, Uuid topicId, LogConfig config) {
+        Set<TopicPartition> identified = new HashSet<>();
+        for (UnidentifiedLog found : List.copyOf(unidentified)) {
+            TopicPartition partition = found.partition();
+            if (partitions.contains(partition) && !logs.containsKey(partition) && found.dir().isOnline()) {
+                SegmentedLog log = found.recover(topicId, (dir, files, _, _) -> log(dir, files, partition, topicId, config));
+                logs.put(partition, log);
+                identified.add(partition);
+                unidentified.remove(found);
+                if (!log.lacksRecords()) {
+                    incompleteLogs.retract(partition);
+                }
+                if (unidentified.stream().noneMatch(other -> other.dir() == found.dir())) {
+                    found.deleteJournal();
+                }
+            }
+        }
+        return identified;
     }
 
     /** After how many milliseconds idle producers are forgotten, from now on. */

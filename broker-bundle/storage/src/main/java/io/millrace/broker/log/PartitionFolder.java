@@ -41,6 +41,9 @@ record PartitionFolder(Path path) {
 
     Uuid topicId() throws IOException {
         Path file = path.resolve(METADATA);
+        if (Files.notExists(file)) {
+            throw new IOException(file + " is missing");
+        }
         for (String line : new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList()) {
             if (line.startsWith("topic_id: ")) {
                 try {

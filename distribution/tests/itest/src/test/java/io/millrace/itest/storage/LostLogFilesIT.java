@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A secured node rebuilds the indexes that a log has lost, and reports a lost segment. */
+/** A secured node rebuilds the indexes and the topic ID that a log has lost, and reports a lost segment. */
 @Timeout(300)
 @Tag(Suite.E2E)
 class LostLogFilesIT {
@@ -44,7 +44,7 @@ class LostLogFilesIT {
             Path log = node.data().resolve("broker/logs/" + PAYMENTS);
             commitEvenKeys(node, 6);
             node.stop();
-            delete(log, "*.{index,timeindex,txnindex,txn-count,snapshot}");
+            delete(log, "*.{index,timeindex,txnindex,txn-count,snapshot,metadata}");
             node.restart(Millrace.home());
             assertThat(committedKeys(node)).containsExactly("0", "2", "4");
             assertThat(node.succeed("GET", "/status", "")).doesNotContain("with lost records");
