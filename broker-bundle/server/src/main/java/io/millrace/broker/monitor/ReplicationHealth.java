@@ -9,6 +9,7 @@ import io.millrace.broker.metadata.TopicImage;
 import io.millrace.broker.replica.PartitionAssignment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** Reports partitions that reject writes, and what replication cannot fix by itself, apart from stopped nodes. */
 public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck {
@@ -79,14 +80,17 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
                         "damaged on this node",
                         damaged,
                         "records are missing or corrupt; they are copied again as soon"
-                                + " as another replica is in sync; a new replica cannot copy past them; without another replica, restore a backup or delete them")
+                                + " as another replica is in sync; a new replica cannot copy past them; without another replica, restore a backup or delete them."
+                                + " To accept a gap and keep the records before it, stop the node and delete the partition's segment-checkpoint")
                 .stream()
                 .toList();
     }
 
     private static String damage(PartitionLog log) {
+        OptionalLong gapsEnd = log.replica().gapsEnd();
         return log.topicPartition() + " from offset "
-                + log.replica().damagedFrom().orElse(log.endOffset());
+                + log.replica().damagedFrom().orElse(log.endOffset())
+                + (gapsEnd.isPresent() ? " (a gap before offset " + gapsEnd.getAsLong() + ")" : "");
     }
 
     private static void add(List<Finding> findings, String name, List<String> partitions, String advice) {

@@ -152,6 +152,11 @@ final class ReplicaFiles implements ReplicaStorage {
         return first == INTACT ? OptionalLong.empty() : OptionalLong.of(first);
     }
 
+    @Override
+    public OptionalLong gapsEnd() {
+        return manifest.lostUntil();
+    }
+
     /** As {@link #damagedFrom}, without the missing segments that every start finds by itself. */
     OptionalLong corruptFrom() {
         long corrupt = corruptFrom.get();

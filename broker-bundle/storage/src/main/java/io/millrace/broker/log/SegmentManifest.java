@@ -72,7 +72,7 @@ final class SegmentManifest {
                 intact++;
             } else {
                 LOG.error(
-                        "{} {}: this replica lacks records from offset {} on",
+                        "{} {}: this replica lacks records at or after offset {}",
                         segment,
                         exists ? "does not have the size that it was written with" : "is missing",
                         base);
@@ -111,6 +111,18 @@ final class SegmentManifest {
     OptionalLong firstLost() {
         List<Long> bases = lostBases;
         return bases.isEmpty() ? OptionalLong.empty() : OptionalLong.of(bases.getFirst());
+    }
+
+    /** The base offset of the segment that follows the last missing or short one. Needs no lock. */
+    OptionalLong lostUntil() {
+        List<Long> bases = lostBases;
+        if (bases.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        return segments.from(bases.getLast()).stream()
+                .mapToLong(Segment::baseOffset)
+                .filter(base -> base > bases.getLast())
+                .findFirst();
     }
 
     /** As {@link #firstLost}, of the segments that may have had records at or after the offset. Needs no lock. */

@@ -25,6 +25,9 @@ public interface ReplicaStorage {
     /** The first offset from which records may be missing or corrupt; empty if no damage is known. */
     OptionalLong damagedFrom();
 
+    /** The offset after the last missing or short segment, up to which deleting records removes every gap. */
+    OptionalLong gapsEnd();
+
     /** Marks the log as damaged: it must be copied again from that offset on. */
     void markDamaged(long offset);
 

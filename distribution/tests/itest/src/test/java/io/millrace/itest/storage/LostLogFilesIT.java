@@ -52,7 +52,8 @@ class LostLogFilesIT {
             node.kill();
             Files.delete(log.resolve("00000000000000000000.log"));
             node.restart(Millrace.home());
-            assertThat(node.succeed("GET", "/status", "")).contains("with lost records", PAYMENTS + " from offset 0");
+            assertThat(node.succeed("GET", "/status", ""))
+                    .contains("with lost records", PAYMENTS + " from offset 0 (a gap before offset 4)");
             assertThat(committedKeys(node)).containsExactly("2", "4");
         }
     }
