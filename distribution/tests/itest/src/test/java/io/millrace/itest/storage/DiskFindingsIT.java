@@ -136,7 +136,11 @@ class DiskFindingsIT {
 
             Files.delete(journal);
 
-            node.await("the finding", () -> node.succeed("GET", "/status", "").contains("was removed while in use"));
+            // A file that is still being prepared becomes active only with a later write.
+            node.await("the finding", () -> {
+                succeed(node, "produce", "payments", "more");
+                return node.succeed("GET", "/status", "").contains("was removed while in use");
+            });
             assertDegraded(node, "each partition's segment is synced instead");
             assertGauge(node, "millrace_log_failed_journals", 1);
             succeed(node, "produce", "payments", "synced");
