@@ -40,7 +40,10 @@ final class Node implements AutoCloseable {
                 "group.initial.rebalance.delay.ms=0",
                 // Some tests configure their brokers to accept timestamps in the future.
                 "--set",
-                "log.message.timestamp.after.max.ms=" + Long.MAX_VALUE));
+                "log.message.timestamp.after.max.ms=" + Long.MAX_VALUE,
+                // Others turn retention off, because their records have timestamps of 1970.
+                "--set",
+                "log.retention.hours=-1"));
         process = builder.redirectOutput(log.toFile()).start();
     }
 
