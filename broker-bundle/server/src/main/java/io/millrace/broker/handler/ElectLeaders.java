@@ -87,16 +87,26 @@ final class ElectLeaders implements Handler {
     }
 
     private Errors elect(TopicImage topic, int index, ElectionType type) {
-        PartitionState state = DescribedPartition.of(metadata, topic, index).state();
-        if (type == ElectionType.UNCLEAN ? state.hasLeader() : state.leader() == state.replicas().getFirst()) {
+        if (!isNeeded(topic, index, type)) {
             return Errors.ELECTION_NOT_NEEDED;
         }
-        if (metadata.image().nodes().isEmpty()) {
-            return type == ElectionType.UNCLEAN ? Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE : Errors.PREFERRED_LEADER_NOT_AVAILABLE;
+        boolean isUnclean = type == ElectionType.UNCLEAN;
+        if (!metadata.image().nodes().isEmpty() && (isUnclean ? metadata.electUncleanly(topic, index) : electPreferred(topic, index))) {
+            return Errors.NONE;
         }
-        if (type == ElectionType.UNCLEAN) {
-            return metadata.electUncleanly(topic, index) ? Errors.NONE : Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE;
+        // The controller or another request may have held the election meanwhile.
+        if (!isNeeded(topic, index, type)) {
+            return Errors.ELECTION_NOT_NEEDED;
         }
+        return isUnclean ? Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE : Errors.PREFERRED_LEADER_NOT_AVAILABLE;
+    }
+
+    private boolean isNeeded(TopicImage topic, int index, ElectionType type) {
+        PartitionState state = DescribedPartition.of(metadata, topic, index).state();
+        return type == ElectionType.UNCLEAN ? !state.hasLeader() : state.leader() != state.replicas().getFirst();
+    }
+
+    private boolean electPreferred(TopicImage topic, int index) {
         AtomicBoolean elected = new AtomicBoolean();
         metadata.decide(now -> {
             List<MetadataRecord> records = PreferredLeaders.elected(now, now.partition(topic, index))
@@ -104,6 +114,6 @@ final class ElectLeaders implements Handler {
             elected.set(!records.isEmpty());
             return records;
         });
-        return elected.get() ? Errors.NONE : Errors.PREFERRED_LEADER_NOT_AVAILABLE;
+        return elected.get();
     }
 }
