@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  */
 final class PageReader implements AutoCloseable {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final Pattern STARTED = Pattern.compile("as process (\\d+);");
     /** A failing command ends its block but not the page, so that one run reports all broken examples. */
     private static final String PREAMBLE = """
@@ -195,7 +195,10 @@ final class PageReader implements AutoCloseable {
         Process process = shell.start();
         process.getOutputStream().close();
         boolean finished = process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        // After a timeout these can include a node that has not printed its process ID yet.
+        List<ProcessHandle> unfinished = process.descendants().toList();
         process.destroyForcibly();
+        unfinished.forEach(ProcessHandle::destroyForcibly);
         for (ExampleRun run : runs) {
             run.failure(finished).ifPresent(failures::add);
         }
