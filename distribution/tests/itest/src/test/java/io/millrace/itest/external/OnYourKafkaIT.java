@@ -332,6 +332,8 @@ class OnYourKafkaIT {
             try (Millrace second = Millrace.fork(directory.resolve("second"), options);
                     Millrace third = Millrace.fork(directory.resolve("third"), options)) {
                 connectors.source(first, "reads", "\"tasks.max\": \"" + TASKS + "\", \"pause.ms\": \"20\",");
+                second.awaitReady();
+                third.awaitReady();
                 Assignment all = Assignment.await(connectors, second, first, second, third);
                 String before = lastStatus();
                 first.signal("STOP");
