@@ -174,6 +174,8 @@ final class Runner implements TestExecutionListener {
             System.err.println("FAILED " + test.getUniqueId());
             result.getThrowable().get().printStackTrace();
             write("FAILED", result.getThrowable().get().toString());
+            // The test's clients may still be running, and would write to the next test's topics.
+            ClusterPool.close();
         } else if (test.isTest() && ClusterPool.taken() > returnedClusters) {
             // The classes also have unit tests, which say nothing about the nodes.
             write("PASSED", Duration.ofNanos(System.nanoTime() - began).toMillis() + " ms");
