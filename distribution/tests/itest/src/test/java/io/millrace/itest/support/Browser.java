@@ -45,6 +45,10 @@ public final class Browser implements AutoCloseable, WebSocket.Listener {
     private static final int PHONE_WIDTH = 400;
     private static final Pattern ADDRESS = Pattern.compile("DevTools listening on (ws://\\S+)");
 
+    /** Chromium's errors for an evaluation that a navigation interrupts. */
+    private static final Pattern NAVIGATED = Pattern.compile("Runtime\\.evaluate: .*"
+            + "(Inspected target navigated|Execution context was destroyed|Cannot find .*context)");
+
     /** Roles of the accessibility tree. */
     private static final Set<String> INTERACTIVE_ROLES = Set.of(
             "button",
@@ -263,14 +267,26 @@ public final class Browser implements AutoCloseable, WebSocket.Listener {
         return response.path("result").path("value");
     }
 
+    /** Waits until the expression is true, on this page or on one that it navigates to. */
     public void await(String expression) {
         try {
-            await(expression, () -> value(expression).asBoolean());
+            await(expression, () -> isTrue(expression));
         } catch (AssertionError e) {
             throw new AssertionError(
                     e.getMessage() + "; the page shows: "
                             + value("(document.body?.innerText ?? '')").asText() + errors,
                     e);
+        }
+    }
+
+    private boolean isTrue(String expression) {
+        try {
+            return value(expression).asBoolean();
+        } catch (AssertionError e) {
+            if (NAVIGATED.matcher(e.getMessage()).lookingAt()) {
+                return false;
+            }
+            throw e;
         }
     }
 
@@ -328,7 +344,7 @@ public final class Browser implements AutoCloseable, WebSocket.Listener {
 
     /** The page renders once per frame, so a dialog that the last click opened exists after this call. */
     private void awaitFrame() {
-        value("new Promise(drawn => requestAnimationFrame(() => drawn(true)))");
+        await("new Promise(drawn => requestAnimationFrame(() => drawn(true)))");
     }
 
     private String button(String text) {
