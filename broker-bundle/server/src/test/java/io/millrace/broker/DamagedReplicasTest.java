@@ -29,6 +29,7 @@ import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.record.internal.Records;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -76,6 +77,37 @@ class DamagedReplicasTest {
                 await(() -> files(cluster.log(2, topic), ".repairing").isEmpty());
                 cluster.assertValues(topic, values);
             }
+        }
+    }
+
+    @Test
+    void aLeaderWithACorruptLeaderEpochDoesNotBlockTheRepairOfAFollower() throws Exception {
+        // Without the background check, only the follower's requests reveal the damage.
+        try (RestartableCluster cluster =
+                new RestartableCluster(directory, 3, Map.of("log.scrub.bytes.per.second", "0"))) {
+            cluster.create("orders", List.of(2, 1, 3), SMALL_SEGMENTS);
+            List<String> values = cluster.write("orders", "r", 10, QUARTER_SEGMENT);
+            cluster.stop(2);
+            try (RandomAccessFile segment =
+                    new RandomAccessFile(cluster.segments(2, "orders").get(1).toFile(), "rw")) {
+                // The sign bit of the first batch's leader epoch.
+                segment.seek(Records.LOG_OVERHEAD);
+                segment.write(0x80);
+            }
+            cluster.start(2);
+            cluster.awaitInSync("orders");
+            elect(cluster, ElectionType.PREFERRED, "orders");
+            cluster.awaitPartition("orders", partition -> leader(partition) == 2);
+
+            cluster.stop(3);
+            RestartableCluster.delete(cluster.log(3, "orders"));
+            cluster.start(3);
+
+            String intact = content(cluster, 1, "orders");
+            await(() -> content(cluster, 3, "orders").equals(intact));
+            await(() -> content(cluster, 2, "orders").equals(intact));
+            cluster.awaitInSync("orders");
+            cluster.assertValues("orders", values);
         }
     }
 

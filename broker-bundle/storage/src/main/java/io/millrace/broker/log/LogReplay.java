@@ -38,9 +38,11 @@ final class LogReplay {
         producers.clear();
         long from = snapshots.restore(producers, Math.min(endOffset, trustedUntil), segments.first().baseOffset());
         if (from < endOffset) {
+            BatchEpochs.Replay replayed = new BatchEpochs.Replay(epochs, onDamage);
             for (Segment segment : segments.from(from)) {
-                replay(segment, from, trustedUntil, onDamage);
+                replay(segment, from, trustedUntil, replayed, onDamage);
             }
+            replayed.flush();
         }
     }
 
@@ -65,7 +67,7 @@ final class LogReplay {
         return past.snapshot();
     }
 
-    private void replay(Segment segment, long from, long trustedUntil, LongConsumer onDamage) throws IOException {
+    private void replay(Segment segment, long from, long trustedUntil, BatchEpochs.Replay replayed, LongConsumer onDamage) throws IOException {
         long next = Math.max(from, segment.baseOffset());
         try {
             for (FileChannelRecordBatch batch : segment.batchesFrom(segment.positionBefore(from))) {
@@ -76,7 +78,7 @@ final class LogReplay {
                     LOG.error("{} is damaged: the batch at offset {} fails its checksum", segment.path(".log"), batch.baseOffset());
                     onDamage.accept(batch.baseOffset());
                 }
-                epochs.begin(batch.partitionLeaderEpoch(), batch.baseOffset());
+                replayed.add(segment, batch);
                 if (batch.hasProducerId()) {
                     note(segment, batch, batch.lastOffset() >= trustedUntil);
                 }

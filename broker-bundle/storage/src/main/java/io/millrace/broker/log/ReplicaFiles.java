@@ -15,6 +15,7 @@ import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.record.internal.FileRecords;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Records;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -221,6 +222,15 @@ final class ReplicaFiles implements ReplicaStorage {
             ValidBatches valid = ValidBatches.of(batches, offset, end);
             next = valid.nextOffset();
             bytes = valid.bytes();
+            BatchEpochs.Mismatch mismatch = BatchEpochs.firstMismatch(
+                            MemoryRecords.readableRecords(batches.slice(0, bytes)), log)
+                    .orElse(null);
+            if (mismatch != null) {
+                next = Math.max(offset, mismatch.offset());
+                bytes = mismatch.position();
+                throw new CorruptRecordException("the batch has leader epoch " + mismatch.epoch()
+                        + ", but leader-epoch-checkpoint has " + mismatch.expected());
+            }
             if (bytes < records.sizeInBytes()) {
                 throw new CorruptRecordException("the batch has a wrong CRC, length or offset");
             }
