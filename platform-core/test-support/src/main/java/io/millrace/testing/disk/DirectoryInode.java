@@ -1,15 +1,19 @@
 package io.millrace.testing.disk;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 
 /** A directory's entries, with the changes since its last fsync. */
 final class DirectoryInode extends Inode {
 
-    private final Map<String, Inode> entries = new TreeMap<>();
+    /** The random ID in a name such as {@code orders-0.ID-delete}. No seed determines it. */
+    private static final Pattern RANDOM_ID = Pattern.compile("\\.[\\w-]{22}(?=-[a-z]+$)");
+
+    private final Map<String, Inode> entries = new LinkedHashMap<>();
     /** Undoes one change each, oldest first. */
     private final List<Runnable> unsynced = new ArrayList<>();
 
@@ -18,8 +22,13 @@ final class DirectoryInode extends Inode {
         return entries.get(name);
     }
 
+    /** Sorted by name. Names that differ only in a random ID are in the order of their creation. */
     List<String> names() {
-        return List.copyOf(entries.keySet());
+        return entries.keySet().stream()
+                .map(name -> Map.entry(RANDOM_ID.matcher(name).replaceFirst("."), name))
+                .sorted(Map.Entry.comparingByKey())
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     /** @param inode null removes the entry */
@@ -58,7 +67,7 @@ final class DirectoryInode extends Inode {
         int kept = random.nextInt(unsynced.size() + 1);
         unsynced.subList(kept, unsynced.size()).reversed().forEach(Runnable::run);
         sync();
-        entries.values().forEach(inode -> inode.losePower(random));
+        names().forEach(name -> get(name).losePower(random));
     }
 
     @Override

@@ -8,8 +8,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SimulatedDiskTest {
@@ -45,6 +47,21 @@ class SimulatedDiskTest {
         assertThat(outcomes(true, true)).containsOnly("ab");
         assertThat(outcomes(true, false)).containsOnly("ab", "none");
         assertThat(outcomes(false, true)).containsOnly("", "a", "ab", "\0", "\0\0");
+    }
+
+    @Test
+    void randomIdsDoNotAffectTheOrderOfADirectory() throws IOException {
+        Path directory = new SimulatedDisk(() -> 0).mount("data");
+        String older = "orders-0.z3AFezoAvAmGzI-_DYdnyA-delete";
+        String newer = "orders-0.A3AFezoAvAmGzI-_DYdnyA-delete";
+        for (String name : List.of("orders-1", older, newer, "orders-0")) {
+            Files.createDirectory(directory.resolve(name));
+        }
+
+        try (Stream<Path> listed = Files.list(directory)) {
+            assertThat(listed.map(path -> path.getFileName().toString()))
+                    .containsExactly("orders-0", older, newer, "orders-1");
+        }
     }
 
     @Test
