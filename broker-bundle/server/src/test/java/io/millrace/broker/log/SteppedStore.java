@@ -74,6 +74,11 @@ public final class SteppedStore {
         }
 
         @Override
+        public int parallelism(int wanted) {
+            return 1;
+        }
+
+        @Override
         public void pause(long nanos) {
             runImmediate();
         }

@@ -56,6 +56,7 @@ final class LogDir {
     private final HighWatermarkCheckpoint highWatermarks;
     private final CorruptOffsets corruptOffsets;
     private final DiskProbe probe;
+    private final int maxClosers;
     private final DiskWatchdog watchdog;
     /** Null if the folder could not be opened; so is what commits. */
     private final ProcessLock lock;
@@ -76,6 +77,7 @@ final class LogDir {
         this.corruptOffsets = new CorruptOffsets(path, logs);
         this.probe = new DiskProbe(path, threads, this::fail);
         this.watchdog = new DiskWatchdog(path, threads, this::suspect);
+        this.maxClosers = threads.parallelism(CLOSERS);
         this.groupCommit = lock == null ? null : new GroupCommit(times, journal, threads, this::suspect);
     }
 
@@ -319,7 +321,7 @@ final class LogDir {
 
     private void closeLogs() {
         long deadline = System.nanoTime() + CLOSING_NANOS;
-        int threads = Math.min(CLOSERS, logs.size());
+        int threads = Math.min(maxClosers, logs.size());
         if (threads == 0) {
             return;
         }

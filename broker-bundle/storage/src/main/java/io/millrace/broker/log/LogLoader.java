@@ -46,7 +46,7 @@ final class LogLoader {
     }
 
     /** Blocks until all are ready. A folder whose disk does not work is taken offline. */
-    void load() throws IOException {
+    void load(int threads) throws IOException {
         List<Callable<Void>> openings = new ArrayList<>();
         for (LogDir dir : List.copyOf(dirs)) {
             if (!dir.isOnline()) {
@@ -68,7 +68,7 @@ final class LogLoader {
             }
         }
         found = openings.size();
-        LogOpeners.run(openings, Runtime.getRuntime().availableProcessors());
+        LogOpeners.run(openings, threads);
     }
 
     /** Deletes the replayed journals, and with them the evidence of a loss. @throws IOException if no log directory is left */

@@ -40,6 +40,7 @@ public final class LogStore implements AutoCloseable {
 
     private final LogDirSet dirs;
     private final Clock clock;
+    private final LogThreads threads;
     private final FlushTimes flushTimes;
     private final LogMoves moves;
     private final LogPlacement placement;
@@ -57,9 +58,11 @@ public final class LogStore implements AutoCloseable {
     private Set<TopicPartition> vanished = Set.of();
     private volatile long producerExpirationMs;
 
-    private LogStore(LogDirSet dirs, LogDirs where, LogStoreConfig settings, FlushTimes flushTimes, Clock clock, LossListener losses) throws IOException {
+    private LogStore(LogDirSet dirs, LogDirs where, LogStoreConfig settings, FlushTimes flushTimes, Clock clock, LogThreads threads, LossListener losses)
+            throws IOException {
         this.dirs = dirs;
         this.clock = clock;
+        this.threads = threads;
         this.flushTimes = flushTimes;
         this.moves = new LogMoves(where.moveBytesPerSecond());
         this.placement = new LogPlacement(dirs, moves, where.cordoned());
@@ -99,7 +102,7 @@ public final class LogStore implements AutoCloseable {
             FlushTimes flushTimes = new FlushTimes();
             LogDirSet dirs = LogDirSet.open(where, settings, flushTimes, threads);
             try {
-                LogStore store = new LogStore(dirs, where, settings, flushTimes, clock, losses);
+                LogStore store = new LogStore(dirs, where, settings, flushTimes, clock, threads, losses);
                 dirs.online().forEach(dir -> dir.start(settings, store::tellOfSpace, () -> store.retention.apply(dir)));
                 return store;
             } catch (IOException | RuntimeException e) {
@@ -116,7 +119,7 @@ public final class LogStore implements AutoCloseable {
         LogConfig usual = LogConfig.of(Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1"), settings.topicDefaults());
         LogLoader loader = new LogLoader(dirs.all(), logs, (dir, files, partition, topicId) -> log(dir, files, partition, topicId, usual));
         long began = System.nanoTime();
-        loader.load();
+        loader.load(threads.parallelism(Runtime.getRuntime().availableProcessors()));
         if (loader.found() > 0) {
             LOG.info("{}: {} logs {} in {} ms", dirs, logs.size(), loader.isClean() ? "opened" : "recovered after an unclean shutdown",
                     (System.nanoTime() - began) / 1_000_000);
@@ -219,7 +222,7 @@ public final class LogStore implements AutoCloseable {
             for (TopicPartition partition : partitions) {
                 dir.clearJournal(topicId, partition.partition());
             }
-            LogOpeners.run(makings, CREATORS);
+            LogOpeners.run(makings, threads.parallelism(CREATORS));
             dir.add(made);
             made.forEach(log -> logs.put(log.topicPartition(), log));
         } catch (IOException e) {

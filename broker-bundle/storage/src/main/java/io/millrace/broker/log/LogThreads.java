@@ -52,6 +52,11 @@ interface LogThreads {
     /** Returns a single-threaded executor that has no thread while it is idle. */
     ExecutorService executor(String name);
 
+    /** Returns how many threads may open, create or close logs at once. A simulation needs their order to be fixed. */
+    default int parallelism(int wanted) {
+        return wanted;
+    }
+
     /** Lets the background work advance. */
     void pause(long nanos);
 }

@@ -64,7 +64,7 @@ final class RealStorage implements NodeStorage {
     @Override
     public void open(NodeProcess process) {
         Path data = disk.mount(directory);
-        // A store opens and closes several logs in parallel, so the place of a crash would not be reproducible.
+        // Allowing this with several partitions would change the traces of the fixed seeds that found bugs.
         if (cluster.partitions() == 1 && logs.crashesDuringWork() && cluster.random.nextInt(4) == 0) {
             crashSoon();
         }
