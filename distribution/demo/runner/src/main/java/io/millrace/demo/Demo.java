@@ -171,7 +171,7 @@ public final class Demo implements Callable<Integer> {
                 // A new order would advance stream time past the grace period of the old ones, which are then dropped.
                 out.println("counting the orders that the last run left behind");
                 if (!awaitExact(database).exact()) {
-                    throw new IOException("the orders of the last run were not counted after " + DRAIN_SECONDS + " s; see the logs in " + data
+                    throw new IOException("the orders of the last run were not counted, with no progress for " + DRAIN_SECONDS + " s; see the logs in " + data
                             + ", or delete that directory to start over");
                 }
                 writer.start();
@@ -303,11 +303,17 @@ public final class Demo implements Callable<Integer> {
     /** @return an exact result that has settled, or the last one that differed */
     private static Reconciliation awaitExact(ShopDatabase database) throws SQLException, InterruptedException {
         int settled = 0;
-        for (int second = 1; ; second++) {
+        int stalledSeconds = 0;
+        long mostCounted = 0;
+        while (true) {
             TimeUnit.SECONDS.sleep(1);
             Reconciliation now = Reconciliation.of(database, WINDOW_SECONDS);
             settled = now.exact() ? settled + 1 : 0;
-            if (settled == SETTLED || (settled == 0 && second >= DRAIN_SECONDS)) {
+            // A pipeline that is still catching up is slow, not wrong.
+            long counted = Math.min(now.countedOrders(), now.orders());
+            stalledSeconds = counted > mostCounted ? 0 : stalledSeconds + 1;
+            mostCounted = Math.max(mostCounted, counted);
+            if (settled == SETTLED || (settled == 0 && stalledSeconds >= DRAIN_SECONDS)) {
                 return now;
             }
         }
