@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node's disk loses data. The real log, replica and controller code must keep every acknowledged record. */
@@ -80,8 +81,10 @@ class DamagedReplicasTest {
         }
     }
 
-    @Test
-    void aLeaderWithACorruptLeaderEpochDoesNotBlockTheRepairOfAFollower() throws Exception {
+    /** Segments have four batches, and a response ends with its segment. No later batch in it contradicts the last. */
+    @ParameterizedTest
+    @CsvSource({"0, 0x80", "3, 0x40"})
+    void aLeaderWithACorruptLeaderEpochDoesNotBlockTheRepairOfAFollower(int batch, int highByte) throws Exception {
         // Without the background check, only the follower's requests reveal the damage.
         try (RestartableCluster cluster =
                 new RestartableCluster(directory, 3, Map.of("log.scrub.bytes.per.second", "0"))) {
@@ -90,9 +93,10 @@ class DamagedReplicasTest {
             cluster.stop(2);
             try (RandomAccessFile segment =
                     new RandomAccessFile(cluster.segments(2, "orders").get(1).toFile(), "rw")) {
-                // The sign bit of the first batch's leader epoch.
-                segment.seek(Records.LOG_OVERHEAD);
-                segment.write(0x80);
+                segment.seek(segment.length() / 4 * batch + Records.LOG_OVERHEAD);
+                assertThat(segment.readInt()).as("the batch's leader epoch").isZero();
+                segment.seek(segment.getFilePointer() - Integer.BYTES);
+                segment.write(highByte);
             }
             cluster.start(2);
             cluster.awaitInSync("orders");

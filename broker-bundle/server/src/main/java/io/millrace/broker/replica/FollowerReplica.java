@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -116,6 +117,7 @@ final class FollowerReplica {
                 bootstrap.cancel();
                 awaited = journal;
                 if (records.hasRemaining()) {
+                    requireNoLaterEpoch(MemoryRecords.readableRecords(records));
                     requireTombstones(MemoryRecords.readableRecords(records));
                     restartIfWithinBatch(MemoryRecords.readableRecords(records), startOffset);
                     log.appendAsReplica(MemoryRecords.readableRecords(records), journal);
@@ -161,6 +163,20 @@ final class FollowerReplica {
     private void restartIfWithinBatch(MemoryRecords next, long leaderStart) {
         if (log.endOffset() == leaderStart) {
             LeaderBatches.startWithin(next, leaderStart).ifPresent(log::restartAt);
+        }
+    }
+
+    /**
+     * No CRC covers a batch's leader epoch, and a log that adopted a corrupt high one would fence every leader. A
+     * deposed leader can also send its successor's batches, if its log was truncated after the read (KAFKA-18723).
+     */
+    private void requireNoLaterEpoch(MemoryRecords next) {
+        for (RecordBatch batch : next.batches()) {
+            if (batch.partitionLeaderEpoch() > leaderEpoch) {
+                throw new KafkaException("the leader of epoch " + leaderEpoch + " sent offset " + batch.baseOffset()
+                        + " with leader epoch " + batch.partitionLeaderEpoch()
+                        + "; either its log is corrupt, or it is no longer the leader");
+            }
         }
     }
 

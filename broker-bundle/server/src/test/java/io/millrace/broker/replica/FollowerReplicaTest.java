@@ -1,6 +1,7 @@
 package io.millrace.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.log.LogConfig;
 import io.millrace.broker.log.LogStore;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -120,6 +122,35 @@ class FollowerReplicaTest {
             assertThat(log.startOffset()).isOne();
             assertThat(log.endOffset()).isOne();
         }
+    }
+
+    /** The batch is corrupt, or was read from a deposed leader's log after that had been truncated. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 1 << 30})
+    void aBatchFromALaterLeaderEpochThanTheLeadersIsRejected(int epoch) {
+        try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC())) {
+            PartitionLog log = store.create(new TopicPartition("orders", 0), ID.topic(), LogConfig.of(Map.of()), 0);
+            log.follow(0);
+            FollowerReplica follower = new FollowerReplica(ID, log, 1, 0, new Bootstrap(ID, 1, null, () -> {}));
+            replicate(follower, 1);
+
+            assertThatThrownBy(() -> replicate(follower, epoch))
+                    .isInstanceOf(KafkaException.class)
+                    .hasMessageContaining("offset 1 with leader epoch " + epoch);
+            assertThat(follower.progress().position()).isEqualTo(new FetchPosition(1, 1, 1));
+
+            replicate(follower, 1);
+            assertThat(follower.progress().position()).isEqualTo(new FetchPosition(1, 2, 1));
+        }
+    }
+
+    private static void replicate(FollowerReplica follower, int epoch) {
+        FetchPosition position = follower.progress().position();
+        MemoryRecords batch =
+                MemoryRecords.withRecords(position.offset(), Compression.NONE, epoch, new SimpleRecord(new byte[1]));
+        follower.apply(
+                new ReplicateRequest.Part(ID, position, new FetchResult(0, 0, 0, null), batch.sizeInBytes()),
+                batch.buffer());
     }
 
     private static void apply(FollowerReplica follower, FetchResult result) {
