@@ -93,9 +93,10 @@ class DamagedReplicasTest {
             cluster.stop(2);
             try (RandomAccessFile segment =
                     new RandomAccessFile(cluster.segments(2, "orders").get(1).toFile(), "rw")) {
-                segment.seek(segment.length() / 4 * batch + Records.LOG_OVERHEAD);
-                assertThat(segment.readInt()).as("the batch's leader epoch").isZero();
-                segment.seek(segment.getFilePointer() - Integer.BYTES);
+                long position = segment.length() / 4 * batch;
+                segment.seek(position);
+                assertThat(segment.readLong()).as("the batch's base offset").isEqualTo(4 + batch);
+                segment.seek(position + Records.LOG_OVERHEAD);
                 segment.write(highByte);
             }
             cluster.start(2);
