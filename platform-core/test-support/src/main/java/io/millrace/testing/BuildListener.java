@@ -23,14 +23,16 @@ public final class BuildListener implements LauncherSessionListener {
 
     private final Outcomes outcomes = new Outcomes();
     private final Properties properties;
+    private final String commandLine;
     private final PrintStream out;
 
     public BuildListener() {
-        this(System.getProperties(), System.out);
+        this(System.getProperties(), System.getenv().getOrDefault("MAVEN_CMD_LINE_ARGS", ""), System.out);
     }
 
-    BuildListener(Properties properties, PrintStream out) {
+    BuildListener(Properties properties, String commandLine, PrintStream out) {
         this.properties = properties;
+        this.commandLine = commandLine;
         this.out = out;
     }
 
@@ -46,7 +48,10 @@ public final class BuildListener implements LauncherSessionListener {
                 .toAbsolutePath()
                 .normalize();
         ReplayCommand replay = new ReplayCommand(
-                root.relativize(module).toString(), properties.getProperty("millrace.suite", ""), Seed.get());
+                root.relativize(module).toString(),
+                properties.getProperty("millrace.suite", ""),
+                Seed.get(),
+                ReplayCommand.options(commandLine, properties));
         outcomes.timings().forEach(timing -> out.println("TIME " + timing));
         outcomes.skips().forEach(skip -> out.println("SKIPPED " + skip));
         outcomes.failures().forEach(test -> out.println("REPLAY " + replay.of(test.className(), test.method())));

@@ -36,6 +36,7 @@ class BuildListenerTest {
 
     private final Properties properties = new Properties();
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+    private String commandLine = "";
 
     static class InMethod {
         @Test
@@ -116,18 +117,32 @@ class BuildListenerTest {
                 .matches("TIME +\\d+\\.\\d s BuildListenerTest\\$Failing");
     }
 
-    @Test
-    void anIntegrationTestIsReplayedWithoutTheUnitTests() {
-        assertThat(new ReplayCommand("distribution/tests/itest", "", 7).of("io.millrace.itest.DemoIT", null))
+    @ParameterizedTest
+    @ValueSource(strings = {"DemoIT", "DemoIT$Nested", "StartTimeBenchmark"})
+    void anIntegrationTestOrBenchmarkIsReplayedWithoutTheUnitTests(String name) {
+        assertThat(new ReplayCommand("distribution/tests/itest", "", 7, "").of("io.millrace.itest." + name, null))
                 .isEqualTo("./mvnw verify -pl distribution/tests/itest -am -DskipLint -Dseed=7 -DskipUnitTests"
-                        + " -Dit.test='DemoIT'");
+                        + " -Dit.test='" + name + "'");
+    }
+
+    @Test
+    void theReplayKeepsTheOptionsOfTheRun() {
+        commandLine = " -B verify -Dseed=5 -Dseeds=200 -Dtest=Other -Dkafka.peer.libs=/it's -Dhere/libs -fae";
+        properties.setProperty("seed", "5");
+        properties.setProperty("seeds", "200");
+        properties.setProperty("test", "Other");
+        properties.setProperty("kafka.peer.libs", "/it's -Dhere/libs");
+        assertThat(run(Failing.class))
+                .contains(" -Dseed=" + Seed.get() + " -Dseeds='200' -Dkafka.peer.libs='/it'\\''s -Dhere/libs'"
+                        + " -Dsurefire.failIfNoSpecifiedTests=false -Dtest='BuildListenerTest$Failing#test'");
     }
 
     private String run(Class<?> tests) {
         output.reset();
         LauncherConfig config = LauncherConfig.builder()
                 .enableLauncherSessionListenerAutoRegistration(false)
-                .addLauncherSessionListeners(new BuildListener(properties, new PrintStream(output, true, UTF_8)))
+                .addLauncherSessionListeners(
+                        new BuildListener(properties, commandLine, new PrintStream(output, true, UTF_8)))
                 .build();
         try (LauncherSession session = LauncherFactory.openSession(config)) {
             session.getLauncher()
